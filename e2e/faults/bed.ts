@@ -1,8 +1,8 @@
-// What faults are put into: a control plane, four validators whose links run through relays, two operators, two webhook replicas behind one address, an agent and a traffic light.
+// What faults are put into: a control plane, four validators on hosts of their own, two operators, two webhook replicas behind one address, an agent and a traffic light.
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { homeFiles, type NodeFile } from '../../chain/node/config.js';
+import { homeFiles, type Address, type NodeFile } from '../../chain/node/config.js';
 import type { Genesis } from '../../chain/types.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
 import { kubeApiFromFile } from '../../kube/kubeApiFromFile.js';
@@ -20,13 +20,13 @@ import { layoutOf, type Layout } from '../stack/layout.js';
 import { clusterPrograms } from '../stack/programs.js';
 import { applyResources, writeKubeconfigs } from '../stack/stack.js';
 import { waitFor } from '../stack/waitFor.js';
+import type { Network } from './network.js';
 import { Relay } from './relay.js';
 import { SmallDisk } from './smallDisk.js';
 
 export const VALIDATORS = 4;
 const CHAIN_ID = 'faults';
 const PORT_OFFSET = 7_000;
-const LINK_PORTS = 21_500 + PORT_OFFSET;
 const REPLICA_PORTS = 21_600 + PORT_OFFSET;
 const DAY_MS = 86_400_000;
 /** Its data is on a small disk of its own. */
@@ -52,8 +52,6 @@ export class Bed {
   readonly keeper = new Keeper();
   readonly disk: SmallDisk;
   readonly #provider: LocalProvider;
-  /** Key "i→j": the way on which validator i reaches j. */
-  readonly #links = new Map<string, Relay>();
   #service: Relay | undefined;
   #cluster: Cluster | undefined;
   #authority: PemPair | undefined;
@@ -61,11 +59,14 @@ export class Bed {
   api!: KubeApi;
   kubectl!: Kubectl;
 
+  /** Without a `network`, validators are on this machine's loopback. */
   constructor(
     readonly stateDir: string,
+    readonly network: Network | undefined,
     private readonly log: (text: string) => void,
   ) {
-    this.layout = layoutOf({ stateDir, validators: VALIDATORS, portOffset: PORT_OFFSET });
+    const layout = layoutOf({ stateDir, validators: VALIDATORS, portOffset: PORT_OFFSET });
+    this.layout = { ...layout, endpoints: layout.endpoints.map((endpoint, index) => `http://${this.#hostOf(index)}:${new URL(endpoint).port}`) };
     this.#provider = new LocalProvider(providerContext({ stateDir: this.layout.clusterDir }));
     this.disk = new SmallDisk(homeFiles(this.home(ON_SMALL_DISK)).data);
   }
@@ -83,13 +84,14 @@ export class Bed {
   /** Keys, genesis and homes; returns milliseconds from the first validator's start to the first certified block at all. */
   async startChain(): Promise<number> {
     mkdirSync(this.stateDir, { recursive: true });
+    await this.network?.up(this.stateDir);
     const { ports, mainnetDir } = this.layout;
     const flags = ['--data-dir', mainnetDir, '--chain-id', CHAIN_ID, '--validator-set-size', String(VALIDATORS), '--api-port', String(ports.api), '--metrics-port', String(ports.metrics)];
     const began = performance.now();
     const made = spawnSync(process.execPath, [this.layout.program('cli/bpci.js'), 'init', ...flags], { encoding: 'utf8' });
     if (made.status !== 0) throw new Error(`bpci init: ${made.stderr}`);
     await this.disk.mount();
-    for (let from = 0; from < VALIDATORS; from++) await this.#reroute(from);
+    for (let index = 0; index < VALIDATORS; index++) this.#moveToHost(index);
     for (let index = 0; index < VALIDATORS; index++) this.keeper.start(this.#validator(index));
     await waitFor('a certified block at every validator', async () => (await this.heights()).every((height) => height >= 1), { timeoutMs: 90_000, everyMs: 20 });
     return performance.now() - began;
@@ -134,14 +136,6 @@ export class Bed {
     return this.certify(new Date(Date.now() - (SERVING_DAYS + 1) * DAY_MS));
   }
 
-  /** All relays on ways to and from a validator. */
-  linksOf(validator: number): Relay[] {
-    return [...this.#links].filter(([way]) => way.split('→').includes(String(validator))).map(([, relay]) => relay);
-  }
-  linkBetween(one: number, other: number): Relay[] {
-    return [this.#links.get(`${one}→${other}`)!, this.#links.get(`${other}→${one}`)!];
-  }
-
   /** 0 where a validator does not answer. */
   heights(): Promise<number[]> {
     const height = async (endpoint: string) => ((await (await fetch(`${endpoint}/v1/status`, { signal: AbortSignal.timeout(1_000) })).json()) as { height: number }).height;
@@ -170,10 +164,11 @@ export class Bed {
   }
 
   /** Every port that is open to others: validators' API, metrics and links, webhooks, health, traffic light. */
-  openPorts(): number[] {
+  openPorts(): Address[] {
     const { ports } = this.layout;
-    const validators = this.layout.endpoints.flatMap((endpoint, i) => [Number(new URL(endpoint).port), ports.metrics + i, ports.peers + i]);
-    return [...validators, ports.webhooks, REPLICA_PORTS + 1, REPLICA_PORTS + 2, REPLICA_PORTS + 11, REPLICA_PORTS + 21, ports.trafficLight];
+    const validators = this.layout.endpoints.flatMap((endpoint, i) => [Number(new URL(endpoint).port), ports.metrics + i, ports.peers + i].map((port) => ({ host: this.#hostOf(i), port })));
+    const others = [ports.webhooks, REPLICA_PORTS + 1, REPLICA_PORTS + 2, REPLICA_PORTS + 11, REPLICA_PORTS + 21, ports.trafficLight];
+    return [...validators, ...others.map((port) => ({ host: '127.0.0.1', port }))];
   }
 
   /** The validators alone: nothing writes to their data any more. */
@@ -183,7 +178,8 @@ export class Bed {
   async stop(): Promise<void> {
     await this.keeper.stop();
     this.api?.close();
-    for (const relay of [...this.#links.values(), ...(this.#service ? [this.#service] : [])]) await relay.close();
+    await this.#service?.close();
+    await this.network?.down();
     await this.#provider.down();
     this.disk.unmount();
     if (!this.#keepState) rmSync(this.stateDir, { recursive: true, force: true });
@@ -196,25 +192,25 @@ export class Bed {
   /** What a run that was killed left behind. */
   async clear(): Promise<void> {
     await this.#provider.down();
+    await this.network?.down();
     this.disk.clear();
     rmSync(this.stateDir, { recursive: true, force: true });
   }
 
-  async #reroute(from: number): Promise<void> {
-    const file = homeFiles(this.home(from)).config;
+  #hostOf(validator: number): string {
+    return this.network?.address(validator) ?? '127.0.0.1';
+  }
+
+  #moveToHost(index: number): void {
+    const file = homeFiles(this.home(index)).config;
     const node = JSON.parse(readFileSync(file, 'utf8')) as NodeFile;
-    for (const [to, peer] of node.peers.entries()) {
-      if (to === from) continue;
-      const port = LINK_PORTS + VALIDATORS * from + to;
-      this.#links.set(`${from}→${to}`, await Relay.listen(port, [peer.port]));
-      node.peers[to] = { ...peer, port };
-    }
-    writeFileSync(file, JSON.stringify(node, null, 2));
+    const moved = ({ port }: Address, of = index): Address => ({ host: this.#hostOf(of), port });
+    writeFileSync(file, JSON.stringify({ ...node, api: moved(node.api), metrics: moved(node.metrics), peer: moved(node.peer), peers: node.peers.map(moved) }, null, 2));
   }
 
   #validator(index: number): Program {
     const name = validatorName(index);
-    return { name, log: this.layout.logFile(name), arguments: [this.layout.program('cli/bpci.js'), 'start', '--home', this.home(index)] };
+    return { name, log: this.layout.logFile(name), arguments: [this.layout.program('cli/bpci.js'), 'start', '--home', this.home(index)], launcher: this.network?.launcher(index) ?? [] };
   }
 
   #programs(): Program[] {

@@ -4,9 +4,10 @@ import { randomInt } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { checkout } from '../stack/layout.js';
-import { Bed } from './bed.js';
+import { Bed, VALIDATORS } from './bed.js';
 import type { Checked } from './checker/check.js';
 import { installFakeTime } from './kinds/outside.js';
+import { Network } from './network.js';
 import { report } from './report.js';
 import { run } from './run.js';
 
@@ -31,7 +32,7 @@ function independently(bed: Bed, claims: unknown, damaged: number[]): Checked {
 
 log(`seed ${seed}: the same faults in the same order with "make bench-faults SECONDS=${seconds} SEED=${seed}"`);
 await installFakeTime(log);
-const bed = new Bed(stateDir, log);
+const bed = new Bed(stateDir, await Network.ifPossible(VALIDATORS, log), log);
 await bed.clear();
 let stopping: Promise<void> | undefined;
 const stop = () => (stopping ??= bed.stop());

@@ -1,4 +1,4 @@
-// Measures how soon things go on: after the leader is killed, a quorum is back, the leading operator is killed, a webhook replica is killed under load.
+// Measures how soon things go on: after the leader is killed, a quorum is back, a partition heals, the leading operator is killed, a webhook replica is killed under load.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { waitFor } from '../stack/waitFor.js';
 import { VALIDATORS, WEBHOOKS, validatorName } from './bed.js';
@@ -32,6 +32,21 @@ export async function quorumBack({ bed, watch, random }: FaultContext): Promise<
   await sleep(STOPPED_MS);
   const { height } = watch;
   for (const name of names) bed.keeper.signal(name, 'SIGCONT');
+  const took = await watch.above(height, PATIENCE_MS);
+  await bed.ready();
+  return took;
+}
+
+/** Parts the validators into halves for `ms`, which halts the chain; milliseconds from when packets pass again to the next block. */
+export async function partitionHealed({ bed, watch, random }: FaultContext, ms: number): Promise<number> {
+  const network = bed.network!;
+  const half = [0, 1 + random(VALIDATORS - 1)];
+  await network.cut(half, network.except(...half));
+  await sleep(ms / 2);
+  const { height } = watch;
+  await sleep(ms / 2);
+  if (watch.height > height) throw new Error(`block ${watch.height} was made while no quorum could reach one another`);
+  await network.heal();
   const took = await watch.above(height, PATIENCE_MS);
   await bed.ready();
   return took;

@@ -1,12 +1,5 @@
-// A TCP relay that a fault can reach into: passes bytes on, or cuts, slows or silences its connections. Carries links between validators, and stands for a Service.
+// A TCP relay that stands for a Service: passes each connection on to one of its targets.
 import { connect, createServer, type Server, type Socket } from 'node:net';
-import { setTimeout as sleep } from 'node:timers/promises';
-
-/**
- * 'cut': connections end and new ones are refused. 'slow': every piece arrives `delayMs` late, in order. 'half-open': connections stay and new
- * ones are taken, what the caller sends arrives, nothing comes back.
- */
-export type RelayState = 'open' | 'cut' | 'slow' | 'half-open';
 
 interface Pair {
   caller: Socket;
@@ -15,8 +8,6 @@ interface Pair {
 
 export class Relay {
   readonly #pairs = new Set<Pair>();
-  #state: RelayState = 'open';
-  #delayMs = 0;
   #turn = 0;
 
   private constructor(
@@ -36,14 +27,6 @@ export class Relay {
     return new Relay(server, targets);
   }
 
-  set(state: RelayState, delayMs = 0): void {
-    const before = this.#state;
-    this.#state = state;
-    this.#delayMs = delayMs;
-    // What was silenced has lost nothing yet, but a network that heals after minutes has: the connection ends.
-    if (state === 'cut' || before === 'half-open') for (const pair of this.#pairs) end(pair);
-  }
-
   async close(): Promise<void> {
     for (const pair of this.#pairs) end(pair);
     await new Promise((resolve) => this.server.close(resolve));
@@ -51,7 +34,6 @@ export class Relay {
 
   #take(caller: Socket): void {
     caller.on('error', () => undefined);
-    if (this.#state === 'cut') return void caller.destroy();
     this.#reach(caller, this.#turn++, this.targets.length);
   }
 
@@ -75,23 +57,7 @@ export class Relay {
         end(pair);
       });
     }
-    this.#pass(caller, target, false);
-    this.#pass(target, caller, true);
-  }
-
-  #pass(from: Socket, to: Socket, back: boolean): void {
-    // A piece that comes when the way is open again must not overtake those that still wait.
-    let before = Promise.resolve();
-    from.on('data', (piece) => {
-      if (this.#state === 'half-open' && back) return;
-      const due = this.#delayMs > 0 ? sleep(this.#delayMs) : undefined;
-      before = before.then(() => due).then(() => {
-        if (!to.destroyed && !to.write(piece)) {
-          from.pause();
-          to.once('drain', () => from.resume());
-        }
-      });
-    });
+    caller.pipe(target).pipe(caller);
   }
 }
 

@@ -21,6 +21,7 @@ function rows(run: Run, { lost, heights }: Checked): Row[] {
     row('leader killed to next block, median', 'ms', median(recovery.leaderMs), AIM.leaderMs),
     row('leader killed to next block, worst', 'ms', Math.max(...recovery.leaderMs), AIM.leaderMs),
     row('quorum back to next block, worst', 'ms', Math.max(...recovery.quorumMs), AIM.quorumMs),
+    ...(recovery.partitionMs.length > 0 ? [row('partition healed to next block, worst', 'ms', Math.max(...recovery.partitionMs), AIM.quorumMs)] : []),
     row('operator leader killed to next pod bound, worst', 'ms', Math.max(...recovery.operatorMs), AIM.operatorMs),
     row('webhook replica killed: answers lost beyond in-flight', 'answers', recovery.webhooks.reduce((sum, one) => sum + one.lost, 0), 0),
     row('webhook replica killed: in-flight answers lost', 'answers', recovery.webhooks.reduce((sum, one) => sum + one.inFlight, 0)),

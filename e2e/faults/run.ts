@@ -9,10 +9,12 @@ import type { FaultContext } from './fault.js';
 import { measureIdle, type IdleCost } from './idle.js';
 import { faults, inRandomOrder } from './kinds/all.js';
 import { Load, type Answers } from './load.js';
-import { leaderKilled, operatorKilled, quorumBack, webhookKilled, type WebhookKill } from './recovery.js';
+import { leaderKilled, operatorKilled, partitionHealed, quorumBack, webhookKilled, type WebhookKill } from './recovery.js';
 
 /** How often each recovery is timed. */
 const TIMES = { leader: 5, quorum: 3, operator: 3, webhook: 2 };
+/** The worst: each ends just after one of TCP's retransmissions, which come at 0.2 · (2ⁿ − 1) s. */
+const PARTITIONS_MS = [1_700, 3_500, 7_000, 14_000];
 
 interface Injected {
   kind: string;
@@ -32,7 +34,7 @@ export interface Run {
   seconds: number;
   answers: Record<string, Answers>;
   wrong: string[];
-  recovery: { leaderMs: number[]; quorumMs: number[]; operatorMs: number[]; webhooks: WebhookKill[] };
+  recovery: { leaderMs: number[]; quorumMs: number[]; partitionMs: number[]; operatorMs: number[]; webhooks: WebhookKill[] };
   ownEnds: string[];
   claims: Claims;
   damaged: number[];
@@ -75,9 +77,9 @@ async function injectAll(context: FaultContext, { seconds, log }: RunOptions, sk
   return [...injected.values()];
 }
 
-async function repeatedly<T>(times: number, what: string, log: (text: string) => void, act: () => Promise<T>): Promise<T[]> {
+async function repeatedly<T>(times: number, what: string, log: (text: string) => void, act: (turn: number) => Promise<T>): Promise<T[]> {
   const results: T[] = [];
-  for (let i = 0; i < times; i++) results.push(await act());
+  for (let i = 0; i < times; i++) results.push(await act(i));
   log(`${what}: ${results.map((one) => (typeof one === 'number' ? `${Math.round(one)} ms` : JSON.stringify(one))).join(', ')}`);
   return results;
 }
@@ -109,6 +111,7 @@ export async function run(bed: Bed, options: RunOptions): Promise<Run> {
   const recovery = {
     leaderMs: await repeatedly(TIMES.leader, 'leader killed → next block', log, () => leaderKilled(context)),
     quorumMs: await repeatedly(TIMES.quorum, 'quorum back → next block', log, () => quorumBack(context)),
+    partitionMs: bed.network ? await repeatedly(PARTITIONS_MS.length, 'partition healed → next block', log, (turn) => partitionHealed(context, PARTITIONS_MS[turn]!)) : [],
     operatorMs: await repeatedly(TIMES.operator, 'leading operator killed → next pod bound', log, () => operatorKilled(context)),
     webhooks: await repeatedly(TIMES.webhook, 'webhook replica killed under load', log, () => webhookKilled(context)),
   };

@@ -14,6 +14,8 @@ export interface Program {
   /** Of node. */
   arguments: string[];
   log: string;
+  /** A command that becomes node, such as nsenter. */
+  launcher?: string[];
 }
 
 /** A program that ended without being told to. */
@@ -102,7 +104,7 @@ export class Keeper {
     const { program, environment } = kept;
     mkdirSync(path.dirname(program.log), { recursive: true });
     const log = openSync(program.log, 'a');
-    const own = [process.execPath, ...program.arguments];
+    const own = [...(program.launcher ?? []), process.execPath, ...program.arguments];
     const [command, ...rest] = existsSync(SETPRIV) ? [SETPRIV, '--pdeathsig', 'KILL', ...own] : own;
     const child = spawn(command!, rest, { stdio: ['ignore', log, log], env: { ...process.env, ...environment } });
     closeSync(log);

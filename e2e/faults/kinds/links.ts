@@ -1,54 +1,49 @@
-// Links between validators cut, slowed and silenced, and validators paused. At most f = 1 of the four is touched at a time.
+// Packets of validators dropped and delayed, and validators paused. At most f = 1 of the four is touched at a time.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { VALIDATORS, validatorName } from '../bed.js';
-import type { Fault, FaultContext } from '../fault.js';
-import type { Relay, RelayState } from '../relay.js';
+import type { Fault } from '../fault.js';
+import { DELAY, type Network } from '../network.js';
 
-const HOLD_MS = 4_000;
-const DELAY_MS = 150;
+const PAUSE_MS = 4_000;
+/** Long enough for TCP to wait seconds between its retransmissions, too short for a link to be given up. */
+const HOLD_MS = 7_000;
+const LOSS_PERCENT = 20;
 
-function links(kind: string, state: RelayState, which: (context: FaultContext) => { relays: Relay[]; told: string }, delayMs = 0): Fault {
+function ofNetwork(kind: string, begin: (network: Network, validator: number) => Promise<void>): Fault {
   return {
     kind,
-    async inject(context) {
-      const { relays, told } = which(context);
-      for (const relay of relays) relay.set(state, delayMs);
+    impossible: ({ bed }) => (bed.network ? undefined : 'network namespaces need root'),
+    async inject({ bed, random }) {
+      const validator = random(VALIDATORS);
       try {
+        await begin(bed.network!, validator);
         await sleep(HOLD_MS);
       } finally {
-        for (const relay of relays) relay.set('open');
+        await bed.network!.heal();
       }
-      return `${told} for ${HOLD_MS / 1_000} s`;
+      return `validator ${validator} for ${HOLD_MS / 1_000} s`;
     },
   };
 }
 
-const ofOne = ({ bed, random }: FaultContext) => {
-  const validator = random(VALIDATORS);
-  return { relays: bed.linksOf(validator), told: `all links of validator ${validator}` };
-};
-const betweenTwo = ({ bed, random }: FaultContext) => {
-  const one = random(VALIDATORS);
-  const other = (one + 1 + random(VALIDATORS - 1)) % VALIDATORS;
-  return { relays: bed.linkBetween(one, other), told: `the link between validators ${one} and ${other}` };
-};
-
 export const linkFaults: Fault[] = [
-  links('links of one validator cut', 'cut', ofOne),
-  links('link between two validators cut', 'cut', betweenTwo),
-  links(`links slowed by ${DELAY_MS} ms`, 'slow', ofOne, DELAY_MS),
-  links('links half-open', 'half-open', ofOne),
+  ofNetwork('links of one validator cut', (network, one) => network.cut([one], network.except(one))),
+  ofNetwork('link to the next validator cut', (network, one) => network.cut([one], [(one + 1) % VALIDATORS])),
+  ofNetwork('one validator cut off from clients too', (network, one) => network.cut([one], [...network.except(one), 'clients'])),
+  ofNetwork('links half-open', (network, one) => network.drop([one], network.except(one))),
+  ofNetwork(`links lose ${LOSS_PERCENT} % of packets`, (network, one) => network.cut([one], [...network.except(one), 'clients'], LOSS_PERCENT)),
+  ofNetwork(`links slowed by ${DELAY.ms} ms`, (network, one) => network.slow(one)),
   {
     kind: 'f validators paused',
     async inject({ bed, random }) {
       const validator = random(VALIDATORS);
       bed.keeper.signal(validatorName(validator), 'SIGSTOP');
       try {
-        await sleep(HOLD_MS);
+        await sleep(PAUSE_MS);
       } finally {
         bed.keeper.signal(validatorName(validator), 'SIGCONT');
       }
-      return `validator ${validator} for ${HOLD_MS / 1_000} s`;
+      return `validator ${validator} for ${PAUSE_MS / 1_000} s`;
     },
   },
 ];

@@ -4,6 +4,7 @@ import { existsSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { Address } from '../../../chain/node/config.js';
 import { aptInstall } from '../../cluster/shell/aptInstall.js';
 import { waitFor } from '../../stack/waitFor.js';
 import { VALIDATORS, validatorName } from '../bed.js';
@@ -46,9 +47,9 @@ async function jump({ bed, random }: FaultContext): Promise<string> {
 }
 
 /** One connection that says something no program understands, or nothing. */
-function garbage(port: number, content: Uint8Array): Promise<void> {
+function garbage(address: Address, content: Uint8Array): Promise<void> {
   return new Promise((resolve) => {
-    const socket = connect({ host: '127.0.0.1', port });
+    const socket = connect(address);
     const timer = setTimeout(() => socket.destroy(), ANSWER_MS);
     socket.once('connect', () => socket.write(content));
     socket.on('data', () => socket.destroy());
