@@ -1,7 +1,8 @@
 // Two ends of a link over sockets in memory: what one of them can make the other one keep, and do at once.
 import { EventEmitter } from 'node:events';
 import type { Socket } from 'node:net';
-import { expect, it, onTestFinished, vi } from 'vitest';
+import { performance as monotonic } from 'node:perf_hooks';
+import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { generateX25519 } from '../../../crypto/x25519.js';
 import { testSet } from '../testing/testSet.js';
 import { Link, LINK_TIMINGS, type LinkHandlers } from './link.js';
@@ -34,7 +35,7 @@ class MemorySocket extends EventEmitter {
 function linked(message: LinkHandlers['message'] = () => undefined, time = new TimeShare()) {
   const sockets = [new MemorySocket(), new MemorySocket()] as const;
   [sockets[0].other, sockets[1].other] = [sockets[1], sockets[0]];
-  const handlers: LinkHandlers = { mayBegin: () => true, ready: () => undefined, message, closed: () => undefined, otherRun: () => undefined, timeOf: () => time };
+  const handlers: LinkHandlers = { mayBegin: () => true, ready: () => undefined, message, stalled: () => undefined, closed: () => undefined, otherRun: () => undefined, timeOf: () => time };
   const end = (self: number, expected: number | undefined): Link => {
     const { privateKey, publicKey } = generateX25519();
     const certificate = encodeLinkCertificate(certifyLink(chainId, keys[self]!, publicKey, 1));
@@ -52,6 +53,40 @@ it('keeps no answers to pings for one that takes none', () => {
   sockets[1].full = true;
   for (let i = 0; i < 1_000; i++) asking.send('control', Uint8Array.of(PING));
   expect(answering.waitingBytes).toBe(0);
+});
+
+describe('a link on which nothing is heard', () => {
+  const { pingEvery, pongWithin } = LINK_TIMINGS;
+  beforeEach(() => {
+    vi.useFakeTimers();
+    vi.spyOn(monotonic, 'now').mockImplementation(() => Date.now());
+    return () => void vi.useRealTimers().restoreAllMocks();
+  });
+
+  it('is stalled from an unanswered ping until something comes', () => {
+    const { asking, sockets } = linked();
+    vi.advanceTimersByTime(4 * pingEvery);
+    sockets[1].gathered = [];
+    vi.advanceTimersByTime(pingEvery + pongWithin - 1);
+    expect(asking.stalled).toBe(false);
+    vi.advanceTimersByTime(1);
+    expect(asking.stalled).toBe(true);
+    sockets[0].emit('data', Buffer.concat(sockets[1].gathered));
+    expect([asking.stalled, asking.ready]).toEqual([false, true]);
+  });
+
+  it('stays while a long message crawls to the other end, ahead of the pings', () => {
+    const heard = vi.fn();
+    const { asking, sockets } = linked(heard);
+    sockets[0].gathered = [];
+    asking.send('bulk', new Uint8Array(2 ** 21));
+    for (const record of sockets[0].gathered.splice(0)) {
+      vi.advanceTimersByTime(400);
+      expect([asking.stalled, asking.ready]).toEqual([false, true]);
+      sockets[1].emit('data', Buffer.from(record));
+    }
+    expect(heard).toHaveBeenCalledOnce();
+  });
 });
 
 it('hears others between two messages that take long, though a thousand came in one piece', async () => {

@@ -12,12 +12,16 @@ import { TimeShare } from './timeShare.js';
 
 /** Milliseconds. */
 export interface LinkTimings {
+  /** For TCP's own handshake. Its first retry comes after a second, later ones after ever longer: a new connection is sooner. */
+  connect: number;
   handshake: number;
+  /** While nothing is heard; more than between two empty blocks, whose votes do as well. */
   pingEvery: number;
+  pongWithin: number;
   deadAfter: number;
   rekeyEvery: number;
 }
-export const LINK_TIMINGS: LinkTimings = { handshake: 5_000, pingEvery: 2_000, deadAfter: 10_000, rekeyEvery: 3_600_000 };
+export const LINK_TIMINGS: LinkTimings = { connect: 2_000, handshake: 5_000, pingEvery: 2_500, pongWithin: 1_000, deadAfter: 10_000, rekeyEvery: 3_600_000 };
 
 /** X25519 key and nothing else: what the first message of an honest initiator measures. */
 const FIRST_MESSAGE_BYTES = 32;
@@ -44,6 +48,8 @@ export interface LinkHandlers {
   mayBegin(): boolean;
   ready(link: Link): void;
   message(link: Link, channel: Channel, message: Uint8Array): void;
+  /** Nothing has come since a ping; the link stays until it is dead. */
+  stalled(link: Link): void;
   /** Once, with the reason; NoiseError, LinkError or a socket's error. */
   closed(link: Link, reason: Error): void;
   /** The other end shows the certificate of a run with this validator's own key. */
@@ -71,8 +77,11 @@ export class Link {
   readonly #arrived: Buffer[] = [];
   #pause: NodeJS.Timeout | undefined;
   #ciphers: { send: CipherState; receive: CipherState } | undefined;
-  #heartbeat: NodeJS.Timeout | undefined;
-  #rekeyedAt = performance.now();
+  #pingTimer: NodeJS.Timeout | undefined;
+  #pongTimer: NodeJS.Timeout | undefined;
+  #rekeyTimer: NodeJS.Timeout | undefined;
+  #sentAt = performance.now();
+  #stalled = false;
   #ready = false;
   #blocked = false;
   #closed = false;
@@ -89,6 +98,9 @@ export class Link {
     this.#noise = createNoise({ initiator, staticKey: local.staticKey, prologue: linkPrologue(local.chainId) });
     this.#handshakeTimer = setTimeout(() => this.close(new LinkError('HandshakeTimeout', 'the handshake took too long')), local.timings.handshake);
     socket.setNoDelay(true);
+    socket.on('connectionAttempt', () => socket.setTimeout(local.timings.connect));
+    socket.on('connect', () => socket.setTimeout(0));
+    socket.on('timeout', () => this.close(new LinkError('ConnectTimeout', 'nothing answers at its address')));
     socket.on('data', (chunk: Buffer) => this.#received(chunk));
     // Not at once: while the kernel takes all, the next one comes before anything else is heard, and 8 MiB of small messages take seconds.
     socket.on('drain', () =>
@@ -108,6 +120,9 @@ export class Link {
   }
   get ready(): boolean {
     return this.#ready && !this.#closed;
+  }
+  get stalled(): boolean {
+    return this.#stalled;
   }
   /** Both have proved who they are, but the other end has not said a word. */
   get #isRefused(): boolean {
@@ -130,9 +145,7 @@ export class Link {
 
   #end(reason: Error, endSocket: () => void): void {
     this.#closed = true;
-    clearTimeout(this.#handshakeTimer);
-    clearInterval(this.#heartbeat);
-    clearTimeout(this.#pause);
+    for (const timer of [this.#handshakeTimer, this.#pingTimer, this.#pongTimer, this.#rekeyTimer, this.#pause]) clearTimeout(timer);
     endSocket();
     this.handlers.closed(this, reason);
   }
@@ -208,7 +221,8 @@ export class Link {
     this.#ready = true;
     clearTimeout(this.#handshakeTimer);
     this.#heard();
-    this.#heartbeat = setInterval(() => this.#beat(), this.local.timings.pingEvery);
+    this.#pingTimer = setInterval(() => this.#ping(), this.local.timings.pingEvery);
+    this.#rekeyTimer = setInterval(() => this.send('control', Uint8Array.of(REKEY)), this.local.timings.rekeyEvery);
     this.handlers.ready(this);
     this.#pump();
   }
@@ -216,10 +230,16 @@ export class Link {
   #heard(): void {
     this.lastHeardAt = Date.now();
     this.#heardAt = performance.now();
+    this.#stalled = false;
+    this.#pingTimer?.refresh();
+    clearTimeout(this.#pongTimer);
+    this.#pongTimer = undefined;
   }
 
   #transported(record: Uint8Array): void {
     this.#heard();
+    // On a slow line, the other end's ping waits behind all that it has sent.
+    if (this.#heardAt - this.#sentAt > this.local.timings.pingEvery) this.#answerPing();
     const complete = this.#reassembler.push(record);
     if (!complete) return;
     const isOtherRun = complete.channel === 'control' && complete.message[0] === OTHER_RUN;
@@ -237,20 +257,20 @@ export class Link {
     if (!this.#blocked) this.send('control', Uint8Array.of(PONG));
   }
 
-  #beat(): void {
-    const now = performance.now();
-    const silent = now - this.#heardAt;
-    const { pingEvery, deadAfter, rekeyEvery } = this.local.timings;
+  #ping(): void {
+    const silent = performance.now() - this.#heardAt;
+    const { pongWithin, deadAfter } = this.local.timings;
     if (silent > deadAfter) return this.close(new LinkError('Dead', `nothing was heard for ${Math.round(silent)} ms`));
-    if (silent >= pingEvery) this.send('control', Uint8Array.of(PING));
-    if (now - this.#rekeyedAt > rekeyEvery) {
-      this.#rekeyedAt = now;
-      this.send('control', Uint8Array.of(REKEY));
-    }
+    this.#pongTimer ??= setTimeout(() => {
+      this.#stalled = true;
+      this.handlers.stalled(this);
+    }, pongWithin);
+    this.send('control', Uint8Array.of(PING));
   }
 
   #pump(): void {
     if (!this.#ciphers || this.#blocked || this.#closed) return;
+    this.#sentAt = performance.now();
     this.socket.cork();
     for (let record = this.#queue.next(); record; record = this.#queue.next()) {
       this.#blocked = !this.socket.write(frameRecord(this.#ciphers.send.encrypt(record)));

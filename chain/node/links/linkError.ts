@@ -7,6 +7,7 @@ export type LinkErrorCode =
   | 'BadCertificate'
   | 'WrongPeer'
   | 'Busy'
+  | 'ConnectTimeout'
   | 'HandshakeTimeout'
   | 'Closed'
   | 'Dead';

@@ -1,5 +1,5 @@
 // The mesh over real sockets: everybody finds everybody, strangers and garbage are refused, a lost validator is found again.
-import { connect, type Socket } from 'node:net';
+import { connect, createServer, type Socket } from 'node:net';
 import path from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { createNoise } from '../../../crypto/noiseXX.js';
@@ -240,7 +240,7 @@ describe('PeerMesh', () => {
   });
 
   it('changes keys again and again without losing a message', async () => {
-    const { nodes } = await network(2, { pingEvery: 5, rekeyEvery: 8 });
+    const { nodes } = await network(2, { pingEvery: 5, pongWithin: 60_000, rekeyEvery: 8 });
     const expected: string[] = [];
     for (let i = 0; i < 60; i++) {
       nodes[0]!.mesh.send(1, i % 2 === 0 ? 'votes' : 'bulk', utf8(`m${i}`));
@@ -262,6 +262,30 @@ describe('PeerMesh', () => {
     await vi.waitFor(() => expect(node.mesh.states()[0]).toMatchObject({ connected: true }));
     await silence;
     expect(node.mesh.states()[0]).toMatchObject({ connected: false, lastHeardAt: expect.any(Number) });
+  });
+
+  it('replaces a link that carries nothing any more, long before it is given up', async () => {
+    const test = testSet(2);
+    const [first, second, between] = (await freePorts(3)).map((port) => ({ host: '127.0.0.1', port })) as [PeerAddress, PeerAddress, PeerAddress];
+    const sockets: Socket[] = [];
+    const way = createServer((from) => {
+      const to = connect(second);
+      sockets.push(...[from, to].map((socket) => socket.on('error', () => undefined)));
+      from.pipe(to).pipe(from);
+    }).listen(between);
+    onTestFinished(() => {
+      way.close();
+      for (const socket of sockets) socket.destroy();
+    });
+    const timings = { pingEvery: 50, pongWithin: 500, deadAfter: 600_000 };
+    const answering = await start(optionsOf(test, 1, [first, second], timings));
+    const dialling = await start(optionsOf(test, 0, [first, between], timings));
+    await vi.waitFor(() => expect(dialling.linked).toEqual([1]), 5_000);
+    for (const socket of sockets) socket.unpipe();
+    await vi.waitFor(() => expect([dialling.linked, answering.linked]).toEqual([[1, 1], [0, 0]]), 10_000);
+    dialling.mesh.send(1, 'votes', utf8('there'));
+    answering.mesh.send(0, 'votes', utf8('back'));
+    await vi.waitFor(() => expect([answering.heard, dialling.heard]).toEqual([['0 votes there'], ['1 votes back']]), 5_000);
   });
 
   it('keeps its links when the clock is set', async () => {

@@ -1,4 +1,4 @@
-// The full mesh of validators: of two the roster says who dials, both know each other by key, a lost link is dialled again with jitter.
+// The full mesh of validators: of two the roster says who dials, both know each other by key, a lost or stalled link is dialled again with jitter.
 import { createServer, Socket, type Server, type SocketConstructorOpts } from 'node:net';
 import { generateX25519 } from '../../../crypto/x25519.js';
 import { NodeError } from '../nodeError.js';
@@ -62,6 +62,12 @@ interface Peer {
   dialling: boolean;
   time: TimeShare;
 }
+
+/**
+ * After a partition TCP is silent for up to as long again, for it doubles the time between retransmissions (RFC 6298, 5.5). So who dialled a
+ * stalled link dials another beside it.
+ */
+const needsLink = ({ link }: Peer): boolean => link === undefined || (link.stalled && link.initiator);
 
 export class PeerMesh {
   readonly #peers: Peer[] = [];
@@ -173,7 +179,7 @@ export class PeerMesh {
     const member = this.#members[index];
     clearTimeout(peer.retry);
     peer.retry = undefined;
-    if (this.#stopped || peer.link || peer.dialling || !member?.address) return;
+    if (this.#stopped || !needsLink(peer) || peer.dialling || !member?.address) return;
     const { address, dial } = member;
     const { deadAfter } = this.#identity.timings;
     const patience = dial ? 0 : Math.min(deadAfter, peer.since + deadAfter - Date.now());
@@ -183,7 +189,7 @@ export class PeerMesh {
     }
     peer.dialling = true;
     const socket = new Socket({ writableHighWaterMark: SOCKET_BUFFER_BYTES } as SocketConstructorOpts).connect(address.port, address.host);
-    this.#run(socket, index, `${address.host}:${address.port}`, () => undefined);
+    this.#run(socket, index, `${address.host}:${address.port}`, () => (peer.dialling = false));
   }
 
   /** `settled` is called once: when the handshake is over, well or not. */
@@ -197,6 +203,10 @@ export class PeerMesh {
       },
       message: (from, channel, message) => {
         if (this.#peers[from.index]!.link === from) this.handlers.message(from.index, channel, message);
+      },
+      stalled: ({ index }) => {
+        this.#peers[index]!.attempts = 0;
+        this.#retry(index, false);
       },
       closed: (lost, reason) => {
         if (this.#handshaking.delete(lost)) {
@@ -219,8 +229,9 @@ export class PeerMesh {
     if (old?.startedAt === link.startedAt && old.initiator !== link.initiator && old.initiator === this.#dialsFirst(link.index))
       return link.close(new LinkError('Closed', 'both ends dialled; the other link stays'));
     peer.link = link;
-    peer.dialling = false;
     peer.since = Date.now();
+    // What was under way on the old one is lost.
+    if (old?.initiator === link.initiator) this.handlers.disconnected(link.index, new LinkError('Closed', 'replaced by a newer link'));
     // First, so that the other end has this link before it loses the old one.
     this.handlers.connected(link.index);
     if (old && old.startedAt < link.startedAt) old.closeForOtherRun(link.certificate, new LinkError('Closed', 'a later run of the same validator has linked'));
@@ -251,14 +262,15 @@ export class PeerMesh {
       peer.since = Date.now();
       this.handlers.disconnected(link.index, reason);
     }
-    if (dialled !== undefined) this.#peers[dialled]!.dialling = false;
+    // It has waited already.
+    if (reason instanceof LinkError && reason.code === 'ConnectTimeout') this.#peers[dialled!]!.attempts = 0;
     this.#retry(dialled ?? link.index, wasRefused);
   }
 
   #retry(index: number, wasRefused: boolean): void {
     const peer = this.#peers[index];
     const member = this.#members[index];
-    if (this.#stopped || !peer || peer.link || !member?.address) return;
+    if (this.#stopped || !peer || !needsLink(peer) || !member?.address) return;
     const longestMs = member.dial && !wasRefused ? LONGEST_RETRY_MS : LONGEST_PATIENT_MS;
     const delay = Math.min(FIRST_RETRY_MS * 2 ** peer.attempts, longestMs);
     // It counts no further than the longest wait: who was away for an hour, and whose first link is lost at once, has not refused this validator for an hour.
