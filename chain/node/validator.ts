@@ -247,6 +247,7 @@ export class Validator {
     });
     this.#sync = new BlockSync({
       height: () => this.#chain.height,
+      faulty: () => faulty(this.#set.validators.length),
       request: (to, from, limit) => !this.#snapshots.fetching && this.#mesh.send(to, 'bulk', encodePeerMessage('getBlocks', { from, limit })),
       apply: (block) => this.#driver.applySynced(() => this.#chain.checkFinal(block), block.header.height, block.certificate),
       changed: (syncing) => this.#reportSync(syncing),

@@ -6,13 +6,14 @@ import { BlockSync } from './blockSync.js';
 
 const blockAt = (height: number, good = true) => ({ header: { height, good } }) as unknown as SyncBlock;
 
-function start(connected = [1, 2, 3], fault = new Error('the state root differs')) {
+function start(connected = [1, 2, 3], fault = new Error('the state root differs'), faulty = 1) {
   let height = 0;
   const asked: string[] = [];
   const refused: string[] = [];
   const states: boolean[] = [];
   const sync = new BlockSync({
     height: () => height,
+    faulty: () => faulty,
     request: (peer, from) => connected.includes(peer) && (asked.push(`${peer}:${from}`), true),
     apply: async ({ header }) => {
       if (!(header as unknown as { good: boolean }).good) throw fault;
@@ -119,9 +120,10 @@ describe('BlockSync', () => {
     run.sync.learned(1, 20);
     await run.sync.received(2, [blockAt(run.height() + 1), blockAt(3)]);
     expect(run.asked.at(-1)).toBe('2:4');
-    vi.advanceTimersByTime(60_001);
-    run.sync.learned(1, 20);
-    expect(run.asked.at(-1)!.startsWith('1:')).toBe(true);
+    vi.advanceTimersByTime(59_999);
+    expect(run.asked).not.toContain('1:4');
+    vi.advanceTimersByTime(5_001);
+    expect(run.asked).toContain('1:4');
   });
 
   it.each(['UnsupportedProtocol', 'StorageFailed', 'Diverged'] as const)('blames nobody when it is this validator that cannot go on: %s', async (code) => {
@@ -192,7 +194,7 @@ describe('BlockSync', () => {
   });
 
   it('does not wait again for one whose link is lost each time before it answers', async () => {
-    const { sync, asked } = start();
+    const { sync, asked } = start([1, 2], undefined, 2);
     sync.learned(1, 1_000_000);
     sync.learned(2, 300);
     vi.advanceTimersByTime(400);
@@ -203,6 +205,20 @@ describe('BlockSync', () => {
       sync.learned(peer, 1_000_000);
     }
     expect(asked).toEqual(['1:1', '2:2', '1:2']);
+  });
+
+  it('goes on as soon as the network is back, although nobody answered while it was away', async () => {
+    const { sync, asked, refused, height } = start();
+    for (const peer of [1, 2, 3]) sync.learned(peer, 9);
+    await sync.received(1, [blockAt(1, false)]);
+    vi.advanceTimersByTime(30_000);
+    expect(refused).toEqual(expect.arrayContaining(['2 it did not answer in time', '3 it did not answer in time']));
+    const waitedFor = Number(asked.splice(0).at(-1)![0]);
+    const other = waitedFor === 2 ? 3 : 2;
+    sync.disconnected(waitedFor);
+    await sync.received(other, [blockAt(1)]);
+    // Who lied is not asked.
+    expect([height(), asked]).toEqual([1, [`${other}:1`, `${other}:2`]]);
   });
 
   it('does not hold it against a peer that a hint about it was early', async () => {

@@ -14,6 +14,8 @@ const EXCLUDED_MS = 60_000;
 
 export interface SyncHooks {
   height(): number;
+  /** f: how many peers may lie. */
+  faulty(): number;
   /** Asks the peer for blocks; false when there is no link. */
   request(peer: number, from: number, limit: number): boolean;
   /** Verifies, executes and commits; false when the block was committed meanwhile. Throws when it is not what a final block must be, and any NodeError but 'BadBlock' when it is this validator that cannot go on. */
@@ -28,6 +30,8 @@ interface Peer {
   /** It said so itself; otherwise votes only suggest it. */
   claimed: boolean;
   excludedUntil: number;
+  /** Excluded for no more than that. */
+  wasSilent: boolean;
   /** It was slower than others may be: until then it is asked where nobody else can be. */
   lateUntil: number;
   /** Counts up with each request. */
@@ -95,7 +99,7 @@ export class BlockSync {
 
   #note(peer: number, height: number, claimed: boolean): void {
     const known = this.#peers.get(peer);
-    if (!known) this.#peers.set(peer, { height, claimed, excludedUntil: 0, lateUntil: 0, asked: 0, owes: false });
+    if (!known) this.#peers.set(peer, { height, claimed, excludedUntil: 0, wasSilent: false, lateUntil: 0, asked: 0, owes: false });
     else if (height > known.height) Object.assign(known, { height, claimed });
     else if (height === known.height) known.claimed ||= claimed;
   }
@@ -115,7 +119,7 @@ export class BlockSync {
     // It was asked before, and took longer than was waited for: the answer to this question comes after it.
     if (first < from) return;
     this.#stopWaiting(timer);
-    this.#peers.get(peer)!.owes = false;
+    Object.assign(this.#peers.get(peer)!, { owes: false, excludedUntil: 0 });
     this.#patienceMs = Math.min(ANSWER_MS.most, Math.max(ANSWER_MS.least, 3 * (performance.now() - at)));
     if (blocks.length === 0) return this.#hasNone(peer);
     if (first > from) return this.#exclude(peer, `it sent block ${first} when it was asked for block ${from}`);
@@ -161,10 +165,16 @@ export class BlockSync {
   /** Each in turn, at first who has most: one that claims much and sends a block every few seconds would keep this validator behind for ever. */
   #best(): { peer: number; height: number } | undefined {
     const now = performance.now();
-    const usable = [...this.#peers].filter(([, { excludedUntil, height }]) => excludedUntil <= now && height > this.hooks.height());
     const isLate = ({ lateUntil }: Peer) => Number(lateUntil > now);
-    const [best] = usable.toSorted(([, a], [, b]) => isLate(a) - isLate(b) || a.asked - b.asked || b.height - a.height);
+    const [best] = this.#usable(now).toSorted(([, a], [, b]) => isLate(a) - isLate(b) || a.asked - b.asked || b.height - a.height);
     return best && { peer: best[0], height: best[1].height };
+  }
+
+  /** Where all were silent and an honest one has more, the fault is this validator's network: they are asked on. */
+  #usable(now: number): [number, Peer][] {
+    const ahead = [...this.#peers].filter(([, { height }]) => height > this.hooks.height());
+    const usable = ahead.filter(([, { excludedUntil }]) => excludedUntil <= now);
+    return usable.length > 0 || ahead.length <= this.hooks.faulty() ? usable : ahead.filter(([, { wasSilent }]) => wasSilent);
   }
 
   #consider(urgent: boolean): void {
@@ -203,7 +213,7 @@ export class BlockSync {
     if (!asked) return;
     clearTimeout(asked.timer);
     this.#asked = undefined;
-    if (exclude) this.#exclude(asked.peer, reason);
+    if (exclude) this.#exclude(asked.peer, reason, true);
     else {
       this.#peers.delete(asked.peer);
       this.#consider(true);
@@ -217,9 +227,9 @@ export class BlockSync {
     this.#consider(false);
   }
 
-  #exclude(peer: number, reason: string): void {
+  #exclude(peer: number, reason: string, wasSilent = false): void {
     const known = this.#peers.get(peer);
-    if (known) known.excludedUntil = performance.now() + EXCLUDED_MS;
+    if (known) Object.assign(known, { excludedUntil: performance.now() + EXCLUDED_MS, wasSilent });
     this.hooks.refused(peer, reason);
     this.#consider(true);
   }
