@@ -25,7 +25,7 @@ module.exports = {
       name: 'only-crypto-imports-primitives', severity: 'error',
       comment: 'one place for cryptography, so that back ends can be exchanged and compared',
       from: { path: '^(api|receipts|policy|chain|kube|operator|webhooks|services|cli|e2e|bench)/', pathNot: '^(bench|e2e)/|\\.test\\.ts$' },
-      to: { path: 'node_modules/(@noble|@chainsafe)/' },
+      to: { path: 'node_modules/(@noble|@chainsafe|sodium-native)/' },
     },
     {
       name: 'pure-folders-do-no-io', severity: 'error',

@@ -1,8 +1,8 @@
 // Collects measurements, prints them as a table and writes bench/results/<name>.json.
+import { generateKeyPairSync, sign, verify } from 'node:crypto';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
-import { generateEd25519, signEd25519, verifyEd25519 } from '../crypto/ed25519.js';
 
 export interface Row {
   metric: string;
@@ -27,14 +27,14 @@ export function quantile(values: readonly number[], q: number): number {
 
 const round = (value: number) => Number(value.toPrecision(4));
 
-/** µs for one Ed25519 signature to be verified: virtual machines that name the same processor differ by a factor of two and more. */
+/** µs for one Ed25519 signature to be verified by OpenSSL: virtual machines that name the same processor differ by a factor of two and more. */
 function verificationTime(): number {
-  const { privateKey, publicKey } = generateEd25519();
+  const { privateKey, publicKey } = generateKeyPairSync('ed25519');
   const message = new Uint8Array(32);
-  const signature = signEd25519(privateKey, message);
+  const signature = sign(null, message, privateKey);
   const once = (): number => {
     const began = performance.now();
-    verifyEd25519(publicKey, message, signature);
+    verify(null, message, publicKey, signature);
     return performance.now() - began;
   };
   return Math.round(1_000 * median(Array.from({ length: 1_000 }, once)));

@@ -1,7 +1,8 @@
-// Ed25519 (RFC 8032) by OpenSSL: the one named verifier, so that all validators agree on borderline signatures.
+// Ed25519 (RFC 8032). Valid is what OpenSSL accepts, so that all validators agree on borderline signatures; libsodium only says so sooner (ADR 24).
 import { createPrivateKey, createPublicKey, generateKeyPairSync, sign, verify, type KeyObject } from 'node:crypto';
 import { LRUCache } from 'lru-cache';
 import { fromHex, isHex, plainBytes, toHex } from './encoding.js';
+import { sodium } from './sodium.js';
 
 /** Raw 32-byte keys as hex; the private key is the RFC 8032 seed. */
 export interface Ed25519KeyPair {
@@ -15,7 +16,7 @@ const PKCS8_PREFIX = Buffer.from('302e020100300506032b657004220420', 'hex');
 const SPKI_PREFIX = Buffer.from('302a300506032b6570032100', 'hex');
 
 // Importing a private key costs up to 400 µs, ten times a signature.
-const privateKeys = new LRUCache<string, KeyObject>({ max: 64 });
+const signers = new LRUCache<string, (message: Uint8Array) => Buffer>({ max: 64, memoMethod: signerOf });
 const publicKeys = new LRUCache<string, KeyObject>({ max: 4096 });
 
 export function generateEd25519(): Ed25519KeyPair {
@@ -31,35 +32,45 @@ export function ed25519FromSeed(seedHex: string): Ed25519KeyPair {
 
 /** 64-byte signature. Throws CodecError on a malformed private key. */
 export function signEd25519(privateKeyHex: string, message: Uint8Array): Uint8Array {
-  return plainBytes(sign(null, message, privateKeyObject(privateKeyHex)));
+  return plainBytes(signers.memo(privateKeyHex)(message));
 }
 
 /** False on anything that is not a valid signature, malformed keys included; never throws. */
 export function verifyEd25519(publicKeyHex: string, message: Uint8Array, signature: Uint8Array): boolean {
-  const key = publicKeyObject(publicKeyHex);
-  return key !== undefined && signature.length === SIGNATURE_BYTES && verify(null, message, key, signature);
+  if (!isWellFormed(publicKeyHex, signature)) return false;
+  // libsodium is the stricter one: it also refuses points of small order.
+  return sodium?.crypto_sign_verify_detached(signature, message, Buffer.from(publicKeyHex, 'hex')) === true || verify(null, message, publicKeyObject(publicKeyHex), signature);
 }
 
-/** The same on the thread pool: about 1.6 times the throughput on two cores. */
+/** The same on the thread pool, for when there may be thousands. */
 export function verifyEd25519Async(publicKeyHex: string, message: Uint8Array, signature: Uint8Array): Promise<boolean> {
-  const key = publicKeyObject(publicKeyHex);
-  if (key === undefined || signature.length !== SIGNATURE_BYTES) return Promise.resolve(false);
+  if (!isWellFormed(publicKeyHex, signature)) return Promise.resolve(false);
   return new Promise((resolve) => {
-    verify(null, message, key, signature, (error, ok) => resolve(error === null && ok));
+    verify(null, message, publicKeyObject(publicKeyHex), signature, (error, ok) => resolve(error === null && ok));
   });
 }
 
-function privateKeyObject(seedHex: string): KeyObject {
-  const known = privateKeys.get(seedHex);
-  if (known) return known;
-  const der = Buffer.concat([PKCS8_PREFIX, fromHex(seedHex, KEY_BYTES)]);
-  const key = createPrivateKey({ key: der, format: 'der', type: 'pkcs8' });
-  privateKeys.set(seedHex, key);
-  return key;
+const isWellFormed = (publicKeyHex: string, signature: Uint8Array): boolean => isHex(publicKeyHex, KEY_BYTES) && signature.length === SIGNATURE_BYTES;
+
+function signerOf(seedHex: string): (message: Uint8Array) => Buffer {
+  if (!sodium) {
+    const key = privateKeyObject(seedHex);
+    return (message) => sign(null, message, key);
+  }
+  const secretKey = Buffer.alloc(2 * KEY_BYTES);
+  sodium.crypto_sign_seed_keypair(Buffer.alloc(KEY_BYTES), secretKey, fromHex(seedHex, KEY_BYTES));
+  return (message) => {
+    const signature = Buffer.allocUnsafe(SIGNATURE_BYTES);
+    sodium!.crypto_sign_detached(signature, message, secretKey);
+    return signature;
+  };
 }
 
-function publicKeyObject(publicKeyHex: string): KeyObject | undefined {
-  if (!isHex(publicKeyHex, KEY_BYTES)) return undefined;
+function privateKeyObject(seedHex: string): KeyObject {
+  return createPrivateKey({ key: Buffer.concat([PKCS8_PREFIX, fromHex(seedHex, KEY_BYTES)]), format: 'der', type: 'pkcs8' });
+}
+
+function publicKeyObject(publicKeyHex: string): KeyObject {
   const known = publicKeys.get(publicKeyHex);
   if (known) return known;
   // The JWK form imports ten times faster than DER.

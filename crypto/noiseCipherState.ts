@@ -1,22 +1,20 @@
 // One direction of a secure channel: ChaCha20-Poly1305 under a key and a counted nonce (Noise revision 34, sections 4.2 and 5.1).
-import { createCipheriv, createDecipheriv } from 'node:crypto';
-import { concatBytes, plainBytes } from './encoding.js';
+import { open, seal, TAG_BYTES } from './chachaPoly.js';
 import { NoiseError } from './noiseError.js';
 
-export const TAG_BYTES = 16;
 /** Longest Noise message, and the most of plaintext that fits one. */
 export const MAX_MESSAGE_BYTES = 65_535;
 export const MAX_PLAINTEXT_BYTES = MAX_MESSAGE_BYTES - TAG_BYTES;
 /** Messages under one key; then rekey, or handshake anew. */
 export const MAX_MESSAGES_PER_KEY = 2 ** 32;
 
-const ALGORITHM = 'chacha20-poly1305';
 const NOTHING = new Uint8Array(0);
 const REKEY_NONCE = Buffer.from('00000000ffffffffffffffff', 'hex');
 
 export class CipherState {
   #key: Uint8Array;
   #nonce = 0;
+  readonly #nonceBytes = Buffer.alloc(12);
   #used = 0;
 
   constructor(
@@ -37,7 +35,7 @@ export class CipherState {
       throw new NoiseError('TooLong', `${plaintext.length} bytes of plaintext, a Noise message carries at most ${MAX_PLAINTEXT_BYTES}`);
     }
     this.checkLimit();
-    const sealed = seal(this.#key, nonceBytes(this.#nonce), plaintext, associated);
+    const sealed = seal(this.#key, this.#nonceBytes, plaintext, associated);
     this.advance();
     return sealed;
   }
@@ -48,14 +46,21 @@ export class CipherState {
       throw new NoiseError('TooLong', `${ciphertext.length} bytes, a Noise message has at most ${MAX_MESSAGE_BYTES}`);
     if (ciphertext.length < TAG_BYTES) throw new NoiseError('TooShort', `${ciphertext.length} bytes, an encrypted message has at least ${TAG_BYTES}`);
     this.checkLimit();
-    const plaintext = open(this.#key, nonceBytes(this.#nonce), ciphertext, associated);
-    this.advance();
-    return plaintext;
+    try {
+      const plaintext = open(this.#key, this.#nonceBytes, ciphertext, associated);
+      this.advance();
+      return plaintext;
+    } catch (cause) {
+      throw new NoiseError('NotAuthentic', 'the message was not encrypted by the other end, or was changed, lost or repeated on the way', { cause });
+    }
   }
 
   /** Replaces the key by one from which it cannot be computed (section 4.2). Both ends do it between the same two messages. */
   rekey(): void {
-    this.#key = seal(this.#key, REKEY_NONCE, new Uint8Array(32), NOTHING).subarray(0, 32);
+    const sealed = seal(this.#key, REKEY_NONCE, new Uint8Array(32), NOTHING);
+    this.#key = sealed.slice(0, 32);
+    // Its memory is shared with other buffers.
+    sealed.fill(0);
     this.#used = 0;
   }
 
@@ -65,33 +70,8 @@ export class CipherState {
 
   private advance(): void {
     this.#nonce += 1;
+    // Four zero bytes, then the counter little-endian (section 12.3).
+    this.#nonceBytes.writeBigUInt64LE(BigInt(this.#nonce), 4);
     this.#used += 1;
   }
-}
-
-function seal(key: Uint8Array, nonce: Uint8Array, plaintext: Uint8Array, associated: Uint8Array): Uint8Array {
-  const cipher = createCipheriv(ALGORITHM, key, nonce, { authTagLength: TAG_BYTES });
-  cipher.setAAD(associated, { plaintextLength: plaintext.length });
-  return concatBytes(cipher.update(plaintext), cipher.final(), cipher.getAuthTag());
-}
-
-function open(key: Uint8Array, nonce: Uint8Array, ciphertext: Uint8Array, associated: Uint8Array): Uint8Array {
-  const length = ciphertext.length - TAG_BYTES;
-  const decipher = createDecipheriv(ALGORITHM, key, nonce, { authTagLength: TAG_BYTES });
-  decipher.setAAD(associated, { plaintextLength: length });
-  decipher.setAuthTag(ciphertext.subarray(length));
-  const plaintext = decipher.update(ciphertext.subarray(0, length));
-  try {
-    decipher.final();
-  } catch (cause) {
-    throw new NoiseError('NotAuthentic', 'the message was not encrypted by the other end, or was changed, lost or repeated on the way', { cause });
-  }
-  return plainBytes(plaintext);
-}
-
-/** Four zero bytes, then the counter little-endian (section 12.3). */
-function nonceBytes(counter: number): Uint8Array {
-  const nonce = Buffer.alloc(12);
-  nonce.writeBigUInt64LE(BigInt(counter), 4);
-  return nonce;
 }

@@ -1,6 +1,7 @@
 // The handshake of the validators' links: Noise_XX_25519_ChaChaPoly_SHA256 (Noise revision 34) as a state machine without I/O.
+import { TAG_BYTES } from './chachaPoly.js';
 import { concatBytes, toHex } from './encoding.js';
-import { MAX_MESSAGE_BYTES, TAG_BYTES, type CipherState } from './noiseCipherState.js';
+import { MAX_MESSAGE_BYTES, type CipherState } from './noiseCipherState.js';
 import { NoiseError } from './noiseError.js';
 import { SymmetricState } from './noiseSymmetricState.js';
 import { X25519Secret } from './x25519.js';

@@ -2,6 +2,7 @@
 import type { Server } from 'node:http';
 import { VERSION } from '../../api/version.js';
 import { bls, blsFallbackReason } from '../../crypto/bls.js';
+import { sodium } from '../../crypto/sodium.js';
 import { MAX_VALIDATORS } from '../../receipts/chainShapes.js';
 import { faulty } from '../../receipts/quorum.js';
 import type { ValidatorSet } from '../../receipts/types.js';
@@ -111,7 +112,7 @@ export class Validator {
     }
     const { api, metrics, peer } = this.config;
     const text = `${this.config.name} of chain "${this.config.genesis.chainId}" at height ${this.#chain.height}: API ${api.host}:${api.port}, metrics ${metrics.host}:${metrics.port}, peers ${peer.host}:${peer.port}`;
-    this.hooks.logger.info('listening', { height: this.#chain.height, api, metrics, peer, bls: bls.name, ...(blsFallbackReason ? { blsFallbackReason } : {}), version: VERSION });
+    this.hooks.logger.info('listening', { height: this.#chain.height, api, metrics, peer, bls: bls.name, ...(blsFallbackReason ? { blsFallbackReason } : {}), libsodium: sodium !== undefined, version: VERSION });
     this.#condition.report({ state: 'listening', text });
     this.#watch = setInterval(() => this.#look(), WATCH_EVERY_MS);
   }

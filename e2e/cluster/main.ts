@@ -72,7 +72,7 @@ function commands(): Command {
     .description('make the image of the mainnet programs, without a container engine and without a registry')
     .requiredOption('--out <file>', 'the docker-archive tar')
     .option('--reference <name:tag>', 'what the image is called', MAINNET_IMAGE)
-    .option('--no-native', 'without the native BLS back end')
+    .option('--no-native', 'without blst and libsodium')
     .action(async ({ out, reference, native }: { out: string; reference: string; native: boolean }) => {
       const archive = await mainnetImage({ reference, native, sbom: await imageSbom() });
       writeFileSync(out, archive);

@@ -16,6 +16,8 @@ export const PROGRAM_FOLDERS = ['api', 'chain', 'cli', 'crypto', 'e2e/stack', 'e
 const EXAMPLES = 'examples';
 /** Not needed to run: types, maps, documents, sources of native parts, builds for other systems; folders only where a package has them at its root. */
 const LEFT_OUT = /\.(?:d\.[cm]?ts|map|md|markdown|tsbuildinfo|cc?|cpp|h|hpp|gyp|gypi|flow)$|\.test\.js$|^app\/dist\/(?:.*\/)?testing\/|\/node_modules\/(?:@[^/]+\/)?[^/]+\/(?:tests?|docs?|examples?|deps|\.github)\/|\.musl\.node$|(?:LICENSE|CHANGELOG)[^/]*\.txt$/i;
+/** Of packages that bring a build for every system and runtime. */
+const OTHER_BUILDS = new RegExp(`/prebuilds/(?!linux-${process.arch}/).|\\.bare$`);
 
 interface Lock {
   packages: Record<string, { dev?: boolean; devOptional?: boolean; version?: string }>;
@@ -39,7 +41,7 @@ function filesUnder(folder: string, into: string): TarFile[] {
     const file = path.join(folder, entry.name);
     const name = `${into}/${entry.name}`;
     if (entry.isDirectory()) return entry.name === 'node_modules' || LEFT_OUT.test(`${name}/`) ? [] : filesUnder(file, name);
-    if (!entry.isFile() || LEFT_OUT.test(name)) return [];
+    if (!entry.isFile() || LEFT_OUT.test(name) || OTHER_BUILDS.test(name)) return [];
     return [{ name, content: readFileSync(file), mode: statSync(file).mode & 0o111 ? 0o755 : 0o644 }];
   });
 }
@@ -53,7 +55,7 @@ const systemFiles: TarFile[] = [
 
 export interface MainnetImageOptions {
   reference?: string;
-  /** false leaves the native back ends out: the pure JavaScript ones are used then. */
+  /** false leaves the native back ends out: noble and OpenSSL are used then. */
   native?: boolean;
   sbom: Buffer;
   /** A checkout whose code is compiled and whose packages are installed; this one when absent. */
@@ -68,7 +70,7 @@ export async function mainnetImage({ reference = MAINNET_IMAGE, native = true, s
   const lock = JSON.parse(readFileSync(path.join(root, 'package-lock.json'), 'utf8')) as Lock;
   const packages = productionPackages(lock, (folder) => existsSync(path.join(root, folder)));
   const modules = packages
-    .filter(({ name }) => native || !/blst/.test(name))
+    .filter(({ name }) => native || !/blst|sodium/.test(name))
     .flatMap(({ folder }) => filesUnder(path.join(root, folder), `app/${folder}`));
   const natives = modules.filter(({ name }) => name.endsWith('.node')).map(({ name }) => path.join(root, name.slice('app/'.length)));
   const libraries = (await Promise.all(natives.map(sharedLibraries))).flat();
