@@ -183,7 +183,7 @@ it('a validator is distrusted for validators to whom it shows no step, but not w
     { pool, learnSets, note: () => (faults += 1) } as unknown as Validators,
     { head: blocks[0]!.header, sets: { steps }, extendBy } as unknown as HeaderChain,
     snapshots[0]!.frontier,
-    { timing, logger: silentLogger, onBlock: () => undefined, waiting: () => false, lost: () => undefined },
+    { timing, logger: silentLogger, onBlock: () => undefined, waitedMs: () => undefined, lost: () => undefined },
   );
   follower.start();
   await expect.poll(() => faultsBefore.slice(0, 3), { timeout: 5_000 }).toEqual([0, 0, 1]);

@@ -25,7 +25,7 @@ export type BlockListener = (block: FinalisedBlock, results: FinalisedResult[]) 
 
 /**
  * Whether the others are asked for their heights now. Clients that ask every validator every second are a fifth of what validators do at rest.
- * `silentMs` = since the last block; `ageMs` = of the last block by its certified time and this clock; `passed` = looks that had no cause since the last that had.
+ * `waiting` = for a result, longer than a validator may be behind; `silentMs` = since the last block; `ageMs` = of the last block by its certified time and this clock; `passed` = looks that had no cause since the last that had.
  */
 export function causeToLook({ waiting, silentMs, ageMs, passed }: { waiting: boolean; silentMs: number; ageMs: number; passed: number }, { quietMs }: Pick<Timing, 'quietMs'>): boolean {
   const every = LOOK_ANYWAY_EVERY[Math.abs(ageMs) < quietMs ? 'fresh' : 'old'];
@@ -47,7 +47,7 @@ export class BlockFollower {
     private readonly validators: Validators,
     private readonly chain: HeaderChain,
     private frontier: MerkleFrontier,
-    private readonly options: { timing: Timing; logger: ClientLogger; onBlock: BlockListener; /** Whether a result is waited for. */ waiting: () => boolean; /** No validator has the blocks after the head any more: nothing is followed from here on. */ lost: () => void },
+    private readonly options: { timing: Timing; logger: ClientLogger; onBlock: BlockListener; /** For a result; undefined when none is waited for. */ waitedMs: () => number | undefined; /** No validator has the blocks after the head any more: nothing is followed from here on. */ lost: () => void },
   ) {}
 
   start(): void {
@@ -101,7 +101,7 @@ export class BlockFollower {
     this.#blockAt = performance.now();
     this.#held.push(block);
     const isEmpty = block.statements.length === 0;
-    if (!isEmpty || this.#held.length >= this.options.timing.emptyTogether || this.options.waiting()) this.#takeHeld();
+    if (!isEmpty || this.#held.length >= this.options.timing.emptyTogether || this.options.waitedMs() !== undefined) this.#takeHeld();
   }
 
   /** One certificate covers the blocks before it by their hashes. */
@@ -125,9 +125,9 @@ export class BlockFollower {
   }
 
   #hasCause(): boolean {
-    const { timing, waiting } = this.options;
+    const { timing, waitedMs } = this.options;
     const seen = { silentMs: performance.now() - this.#blockAt, ageMs: Date.now() - this.#newest.timestamp };
-    const cause = causeToLook({ waiting: waiting(), ...seen, passed: this.#passed }, timing);
+    const cause = causeToLook({ waiting: (waitedMs() ?? 0) > timing.behindMs, ...seen, passed: this.#passed }, timing);
     this.#passed = cause ? 0 : this.#passed + 1;
     return cause;
   }

@@ -99,9 +99,9 @@ class VerifyingChainClient implements ChainClient {
     const edge = await logEdgeAt(this.#validators, head, this.#timing.callMs);
     await this.#policies.start(head.height);
     this.#mustRun();
-    const waiting = () => this.#results.size > 0;
+    const waitedMs = () => this.#results.waitedMs;
     const onBlock = (block: FinalisedBlock, results: FinalisedResult[]): void => this.#blockFinal(block, results);
-    this.#follower = new BlockFollower(this.#validators, this.#chain, edge, { timing: this.#timing, logger: this.#logger, onBlock, waiting, lost: () => this.#lost() });
+    this.#follower = new BlockFollower(this.#validators, this.#chain, edge, { timing: this.#timing, logger: this.#logger, onBlock, waitedMs, lost: () => this.#lost() });
     this.#follower.start();
     if (this.#headFile !== undefined) this.#saving = setInterval(() => this.#saveHead(), SAVE_HEAD_MS);
     this.#logger.info('following the chain', { chainId: this.chainId, height: head.height });

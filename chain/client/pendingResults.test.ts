@@ -1,6 +1,6 @@
 // Every submission is settled once: by its result, by the height after which it cannot come, or by the client's end.
 import fc from 'fast-check';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { PendingResults } from './pendingResults.js';
 import type { FinalisedResult } from './types.js';
 
@@ -34,7 +34,7 @@ describe('PendingResults', () => {
               cases.flatMap(({ at }, i) => (at === height ? [result(String(i), height)] : [])),
             );
           expect(await Promise.all(outcomes)).toEqual(cases.map(({ validUntil, at }) => (at !== undefined && at <= validUntil ? at : 'Expired')));
-          expect(pending.size).toBe(0);
+          expect(pending.waitedMs).toBeUndefined();
         },
       ),
     );
@@ -42,10 +42,14 @@ describe('PendingResults', () => {
 
   it('forgets what is dropped, and rejects the rest when it stops', async () => {
     const pending = new PendingResults();
+    const now = vi.spyOn(performance, 'now').mockReturnValue(0);
+    onTestFinished(() => now.mockRestore());
     void pending.expect('dropped', 5);
+    now.mockReturnValue(30);
     const waiting = settled(pending.expect('waiting', 5));
+    expect(pending.waitedMs).toBe(30);
     pending.drop('dropped');
-    expect(pending.size).toBe(1);
+    expect(pending.waitedMs).toBe(0);
     pending.stop();
     expect(await waiting).toBe('Stopped');
   });

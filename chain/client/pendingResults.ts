@@ -4,6 +4,8 @@ import type { FinalisedResult } from './types.js';
 
 interface Pending {
   validUntil: number;
+  /** performance.now() */
+  since: number;
   resolve(result: FinalisedResult): void;
   reject(error: ChainError): void;
 }
@@ -11,14 +13,16 @@ interface Pending {
 export class PendingResults {
   readonly #pending = new Map<string, Pending>();
 
-  get size(): number {
-    return this.#pending.size;
+  /** How long the oldest has waited; undefined when none does. */
+  get waitedMs(): number | undefined {
+    const [oldest] = this.#pending.values();
+    return oldest && performance.now() - oldest.since;
   }
 
   /** Rejects with ChainError 'Expired' or 'Stopped'; never when it is dropped. */
   expect(transactionId: string, validUntil: number): Promise<FinalisedResult> {
     const result = new Promise<FinalisedResult>((resolve, reject) => {
-      this.#pending.set(transactionId, { validUntil, resolve, reject });
+      this.#pending.set(transactionId, { validUntil, since: performance.now(), resolve, reject });
     });
     // Nobody may be waiting for it.
     result.catch(() => undefined);
