@@ -89,14 +89,15 @@ export async function saturate(chain: ChainUnderTest, inFlight: number, until: {
   return { perSecond: (counted * 1_000) / span, committed, failed, fault };
 }
 
-/** Kills who proposes next while operations keep coming; milliseconds until one that was handed in after the kill is seen committed. */
-export async function killLeader(chain: ChainUnderTest): Promise<number> {
+/** Kills who proposes next while operations keep coming; milliseconds until one that was handed in after the kill is seen committed. It stays down for `meanwhile`. */
+export async function killLeader(chain: ChainUnderTest, meanwhile: () => Promise<void>): Promise<number> {
   await chain.commit();
   const leader = await chain.leader();
   await chain.kill(leader);
   const killed = performance.now();
   await Promise.any(Array.from({ length: 8 }, () => chain.commit()));
   const took = performance.now() - killed;
+  await meanwhile();
   await chain.revive(leader);
   return took;
 }

@@ -13,14 +13,16 @@ export async function measure(chain: ChainUnderTest, config: BenchConfig, size: 
   const note = (metric: string, unit: string, value: number, better: 'lower' | 'higher' = 'lower'): void => {
     figures.set(metric, { unit, better, value });
   };
-  if (config.warmSeconds > 0) await offer(chain, config.rates(size)[0]!, config.warmSeconds);
-  for (const rate of config.rates(size)) {
+  const latencyAt = async (rate: number, label = `${rate}/s`): Promise<void> => {
     const { latencies, failed, fault } = await offer(chain, rate, config.seconds);
-    if (failed > 0) say(`${failed} of those offered at ${rate}/s failed: ${fault ?? 'not committed in time'}`);
-    if (latencies.length === 0) continue;
-    for (const q of [0.5, 0.99]) note(`${rate}/s: submitted to seen committed, p${q * 100}`, 'ms', quantile(latencies, q));
-    say(`${rate}/s: p50 ${quantile(latencies, 0.5).toFixed(1)} ms, p99 ${quantile(latencies, 0.99).toFixed(1)} ms`);
-  }
+    if (failed > 0) say(`${failed} of those offered at ${label} failed: ${fault ?? 'not committed in time'}`);
+    if (latencies.length === 0) return;
+    for (const q of [0.5, 0.99]) note(`${label}: submitted to seen committed, p${q * 100}`, 'ms', quantile(latencies, q));
+    say(`${label}: p50 ${quantile(latencies, 0.5).toFixed(1)} ms, p99 ${quantile(latencies, 0.99).toFixed(1)} ms`);
+  };
+  const firstRate = config.rates(size)[0]!;
+  if (config.warmSeconds > 0) await offer(chain, firstRate, config.warmSeconds);
+  for (const rate of config.rates(size)) await latencyAt(rate);
   const pids = chain.pids().filter((pid) => pid !== undefined);
   const before = pids.map(processorSeconds);
   const peak = await saturate(chain, config.inFlight, config.operations > 0 ? { operations: config.operations } : { seconds: config.seconds });
@@ -41,7 +43,7 @@ export async function measure(chain: ChainUnderTest, config: BenchConfig, size: 
     Math.max(...memory.map(({ residentMiB }) => residentMiB)),
   );
   say(`memory ${memory.map(({ ownMiB, residentMiB }) => `${ownMiB.toFixed(0)} (${residentMiB.toFixed(0)} with mapped files)`).join(', ')} MiB`);
-  const gap = await killLeader(chain);
+  const gap = await killLeader(chain, () => latencyAt(firstRate, `${firstRate}/s with one validator down`));
   note('leader killed to the next operation seen committed', 'ms', gap);
   say(`leader killed: ${gap.toFixed(0)} ms`);
   return figures;

@@ -1,5 +1,5 @@
 // Rounds and their time: when a round begins, how long it lasts, and what is forgotten with it.
-import { blockOf, hasFlaw, WINDOW, type ConsensusState } from './consensusState.js';
+import { blockOf, hasFlaw, proposerOf, sizeOf, WINDOW, type ConsensusState } from './consensusState.js';
 import type { StepTurn } from './stepTurn.js';
 
 /** Moniz, t(r): base · 2^r, capped so that nobody waits for hours. */
@@ -47,6 +47,23 @@ export function enterRound<B>(turn: StepTurn<B>, round: number, quorumInRound: b
   });
   turn.set({ valid: new Set([...turn.state.valid].filter((digest) => blockOf(turn.state, digest) !== undefined)) });
   startRoundTimer(turn);
+}
+
+export interface AwaitedProposal {
+  /** Its index in the set. */
+  proposer: number;
+  timer: string;
+}
+
+/**
+ * While the round's time runs for a proposal of another validator. A shell that knows that none can come may fire the timer at once: safety
+ * rests on no timer, and a correct proposer that can be reached still gets all of its time.
+ */
+export function awaitedProposal(state: ConsensusState<unknown>): AwaitedProposal | undefined {
+  const { height, round, roundTimer, quorumInRound, proposals, self } = state;
+  if (roundTimer === null || !quorumInRound || proposals.has(round)) return undefined;
+  const proposer = proposerOf(height, round, sizeOf(state));
+  return proposer === self ? undefined : { proposer, timer: roundTimer };
 }
 
 export function isInWindow(state: ConsensusState<unknown>, round: number): boolean {

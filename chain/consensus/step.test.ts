@@ -4,6 +4,7 @@ import { commitSealMessage } from '../../receipts/commitSeal.js';
 import { bls } from '../../crypto/bls.js';
 import { fromHex } from '../../crypto/encoding.js';
 import { quorum } from '../../receipts/quorum.js';
+import { awaitedProposal } from './rounds.js';
 import { CHAIN, digestOf, TestNetwork } from './testing/testNetwork.js';
 import type { ProposalMessage, Signed, SignedMessage } from './types.js';
 
@@ -42,6 +43,19 @@ describe('the normal case', () => {
     expect(net.nodes.flatMap(({ timers }) => [...timers.keys()]).every((id) => id.startsWith('interval'))).toBe(true);
     net.fire('interval');
     expect(net.decided(1)).toEqual(all(4, 'h1 r0 by 1'));
+  });
+
+  it('awaits a proposal only while the time of a round runs that a quorum is in', () => {
+    const net = new TestNetwork(4);
+    const awaited = () => awaitedProposal(net.nodes[0]!.state);
+    net.start(1);
+    expect(awaited()).toBeUndefined();
+    net.push(0, { type: 'WorkAvailable' });
+    net.run();
+    expect(awaited()).toMatchObject({ proposer: 1 });
+    net.push(0, { type: 'Timer', id: awaited()!.timer });
+    net.run();
+    expect([net.nodes[0]!.state.round, awaited()]).toEqual([1, undefined]);
   });
 
   it('goes on from height to height, hearing messages of the next height that come early', () => {

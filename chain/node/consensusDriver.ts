@@ -3,6 +3,7 @@ import { performance } from 'node:perf_hooks';
 import { noteCertificate } from '../../receipts/certificates.js';
 import type { Certificate, ValidatorSet } from '../../receipts/types.js';
 import { proposerOf } from '../consensus/consensusState.js';
+import type { AwaitedProposal } from '../consensus/rounds.js';
 import type { Effect, Event, EvidenceKind, ProposalPayload, Signed, SignedMessage, VoteRecord } from '../consensus/types.js';
 import { LedgerError } from '../ledger/ledgerError.js';
 import type { Block } from '../types.js';
@@ -18,6 +19,7 @@ const KEPT_EXECUTIONS = 8;
 /** The core with its state. */
 export interface ConsensusCore {
   readonly round: number;
+  awaitedProposal(): AwaitedProposal | undefined;
   step(event: Event<Block>): Effect<Block>[];
 }
 export interface VoteStore {
@@ -33,6 +35,8 @@ export interface DriverHooks {
   selfIn(set: ValidatorSet): number | null;
   /** Resolves when a vote on this height can count; false when others have made it final. */
   mayVote(height: number): Promise<boolean>;
+  /** Whether the link with this member of the set was lost. One that is yet to come, as after a start, was not. */
+  isGone(validator: number): boolean;
   /** As it goes over a link. */
   encode(message: SignedMessage<Block>): Uint8Array;
   broadcast(channel: Channel, message: Uint8Array): void;
@@ -98,6 +102,14 @@ export class ConsensusDriver {
     this.dispatch({ type: 'PeerConnected', peer });
   }
 
+  /** Ends the round where its proposer is gone and has proposed nothing. After each event, and to be called when a link is lost. */
+  skipAbsentProposer(): void {
+    const awaited = this.core.awaitedProposal();
+    if (!awaited || !this.#timers.has(awaited.timer) || !this.hooks.isGone(awaited.proposer)) return;
+    this.#clearTimer(awaited.timer);
+    this.dispatch({ type: 'Timer', id: awaited.timer });
+  }
+
   /** Commits a block that others made final; false when it is there already. */
   applySynced(executed: () => ExecutedBlock, height: number, certificate: Certificate): Promise<boolean> {
     return this.chain.exclusive(async () => {
@@ -114,6 +126,7 @@ export class ConsensusDriver {
     try {
       for (let next = this.#events.shift(); next && !this.#stopped; next = this.#events.shift()) {
         for (const effect of this.#step(next)) this.#carryOut(effect);
+        this.skipAbsentProposer();
       }
     } catch (error) {
       this.hooks.fatal(error);

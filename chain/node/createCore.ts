@@ -1,4 +1,5 @@
 // The consensus core with this validator's keys, configuration and the votes of its last run.
+import { awaitedProposal } from '../consensus/rounds.js';
 import { createSigning } from '../consensus/signing.js';
 import { restore, step } from '../consensus/step.js';
 import type { VoteRecord } from '../consensus/types.js';
@@ -21,6 +22,7 @@ export function createCore({ genesis, keys }: Pick<NodeConfig, 'genesis' | 'keys
     get round() {
       return state.round;
     },
+    awaitedProposal: () => awaitedProposal(state),
     step: (event) => {
       const next = step(state, event);
       state = next.state;

@@ -181,6 +181,7 @@ export class Validator {
     return {
       selfIn: (set) => indexIn(set, this.config.keys.ed25519.publicKey),
       mayVote: (height) => this.#sync.others.mayVote(height, this.#chain.setAt(height).set, (set) => this.#roster.others(set)),
+      isGone: (index) => this.#mesh.isGone(this.#roster.numberIn(this.#set, index) ?? -1),
       encode: (message) => this.#compact.encode(message),
       broadcast: (channel, message) => this.#mesh.broadcast(channel, message),
       send: (index, channel, message) => this.#sendTo(index, channel, message),
@@ -263,6 +264,7 @@ export class Validator {
           this.#sync.disconnected(from);
           this.#reports.levels.gone(this.#roster.keyOf(from));
           this.#compact.gone(from);
+          this.#driver.skipAbsentProposer();
         },
         message: (from, _channel, message) => dialogue.received(from, message),
         keyUsedElsewhere: (from, startedAt) => this.#fatal(keyUsedElsewhere(`${this.#roster.nameOf(from)} has a link with a process started at ${new Date(startedAt).toISOString()} that holds this validator's key`)),

@@ -1,5 +1,6 @@
 // One simulated validator: the real core in a shell with a disk that loses what is not synced, and block sync with its peers.
 import type { Certificate } from '../../receipts/types.js';
+import { awaitedProposal } from '../consensus/rounds.js';
 import { restore, step, type ConsensusState } from '../consensus/step.js';
 import type { ConsensusConfig, Effect, Event, SignedMessage } from '../consensus/types.js';
 import { allMembers, blockDigest, GENESIS, type SimBlock } from './simBlock.js';
@@ -99,6 +100,14 @@ export class SimNode {
     this.state = state;
     for (const effect of effects) this.#carryOut(effect);
     this.world.stepped(this);
+    this.#skipAbsentProposer();
+  }
+
+  /** As a node does that has lost the link. Only some do at each height: not everybody learns of a power cut. */
+  #skipAbsentProposer(): void {
+    const awaited = awaitedProposal(this.state);
+    if (!awaited || (this.id + this.height) % 3 === 0 || this.world.nodes[this.#nodeOf(awaited.proposer)]!.up) return;
+    if (this.#timers.delete(awaited.timer)) this.handle({ type: 'Timer', id: awaited.timer });
   }
 
   /** How the core calls a node: by its place among the validators, or by a number above them. */

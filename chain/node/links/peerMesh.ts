@@ -147,6 +147,12 @@ export class PeerMesh {
     for (const { link } of this.#peers) link?.send(channel, message);
   }
 
+  /** It had a link in this run, and has none now. */
+  isGone(index: number): boolean {
+    const peer = this.#peers[index];
+    return peer?.lastHeardAt !== undefined && peer.link === undefined;
+  }
+
   /** Of all who may link. */
   states(): PeerState[] {
     const states = this.#peers.map(({ link, lastHeardAt, since }, index) => ({
