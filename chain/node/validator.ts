@@ -48,7 +48,8 @@ import { MempoolLog } from './storage/mempoolLog.js';
 import { refuseRolledBack, VoteLog } from './storage/voteLog.js';
 import { BlockSync } from './sync/blockSync.js';
 import { ToldCondition } from './toldCondition.js';
-import { hasRoom, Withholding } from './withholding.js';
+import { watchWithholding } from './watchWithholding.js';
+import { Withholding } from './withholding.js';
 
 const WATCH_EVERY_MS = 1_000;
 /** Without a block for so long, the height is told again and again. */
@@ -300,15 +301,6 @@ export class Validator {
     if (address !== undefined) for (const id of ids) this.#withholding.acknowledged(id, address, this.#chain.height);
   }
 
-  #watchWithholding({ block, execution, ms }: ExecutedBlock): void {
-    const { height, proposer } = block.header;
-    const { address } = this.#chain.setAt(height).set.validators[proposer]!;
-    const left = this.#withholding.blockFinal({ height, proposer: address, transactionIds: execution.results.map(({ transactionId }) => transactionId), hadRoom: !this.#sync.syncing && this.#chain.shownHead.certificate?.round === 0 && hasRoom(block, ms, this.config.genesis) });
-    if (left.length === 0) return;
-    this.metrics.withheld.inc({ validator: address }, left.length);
-    this.hooks.logger.warn('a validator left transactions out that it has', { code: 'Withheld', validator: address, height, count: left.length, first: left[0] });
-  }
-
   #peerCame(from: number): void {
     this.hooks.logger.info('a validator is connected', { peer: this.#roster.nameOf(from) });
     this.#mesh.send(from, 'bulk', encodePeerMessage('status', { height: this.#chain.height }));
@@ -380,7 +372,7 @@ export class Validator {
     for (const { transactionId } of execution.results) this.#pool.remove(transactionId);
     this.#pool.expire(height + 1);
     if (block.transactions.length > 0) this.#pace.blockFinal();
-    this.#watchWithholding(executed);
+    watchWithholding(this.#withholding, this.#chain, executed, { logger: this.hooks.logger, metrics: this.metrics, syncing: this.#sync.syncing });
     for (const { transactionId, error } of execution.faults) {
       this.hooks.logger.error('an operation failed in a way no rule foresees', { code: 'OperationFault', transactionId, error: error instanceof Error ? error.stack : String(error) });
     }
