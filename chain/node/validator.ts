@@ -152,6 +152,7 @@ export class Validator {
     this.#logs.push(mempool.log);
     this.#roster.update(this.#chain.sets, this.#chain.height + 1);
     const self = () => indexIn(this.#set, keys.ed25519.publicKey);
+    this.#member = self() !== null;
     this.#intake = new Intake(this.#chain, this.#pool, mempool.log, { index: self, privateKey: keys.ed25519.privateKey }, {
       added: () => this.#pace.added(),
       accepted: (entry) => this.#pace.accepted(entry),
