@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { getJson, type Kubectl } from '../stack/kubectl.js';
 import { NAMESPACE, RELEASE } from './chart.js';
 
-const LOOK_EVERY_MS = 1_000;
+const LOOK_EVERY_MS = 2_000;
 
 interface Pod {
   metadata: { labels: Record<string, string> };

@@ -30,7 +30,7 @@ export async function waitForResource(access: ClusterAccess, [kind, name]: [Stor
       last = await access.get<EncResource>(kind, name);
       return last && until(last) ? last : undefined;
     },
-    { timeoutMs, everyMs: 250, seen: () => (last ? `last seen: ${says(last)}` : 'it does not exist') },
+    { timeoutMs, seen: () => (last ? `last seen: ${says(last)}` : 'it does not exist') },
   );
 }
 

@@ -38,7 +38,8 @@ spec:
             - --run-firewall=true
             - --run-service-proxy=false
             - --service-cluster-ip-range=10.97.0.0/16
-            - --iptables-sync-period=10s
+            # Changes are applied when they happen; writing all rules anew takes a second of processor time.
+            - --iptables-sync-period=1m
             - --health-port=0
             - --metrics-port=0
           env:
