@@ -250,6 +250,8 @@ export const stateKeys = {
   validatorSets: 'validatorsets',
   /** → ValidatorSetRecord, by the first height that the set signs; never removed, so that every certificate can be checked. */
   validatorSet: (since: number) => `validatorset/${String(since).padStart(12, '0')}`,
+  /** The prefix of all of them. */
+  everyValidatorSet: 'validatorset/',
   /** → ids of the transactions executed at that height, sorted; removed when none of them could be executed again. */
   seen: (height: number) => `seen/${String(height).padStart(12, '0')}`,
 } as const;

@@ -64,8 +64,7 @@ export function addValidatorsCommand(program: Command, print: Print): void {
 }
 
 async function setsOf(from: string): Promise<ValidatorSetRecord[]> {
-  const prefix = stateKeys.validatorSet(0).replace(/\d+$/, '');
-  const { entries } = await ask<{ entries: { value: string }[] }>(from, `/v1/state-list?prefix=${prefix}`);
+  const { entries } = await ask<{ entries: { value: string }[] }>(from, `/v1/state-list?prefix=${stateKeys.everyValidatorSet}`);
   return entries.map(({ value }) => JSON.parse(value) as ValidatorSetRecord);
 }
 

@@ -16,6 +16,7 @@ import { tell } from '../story/tell.js';
 import { getJson, must, type KubectlResult } from '../stack/kubectl.js';
 import { waitFor } from '../stack/waitFor.js';
 import { waitForResource } from '../story/resources.js';
+import { heightOf, recordsAt } from './askValidator.js';
 import { NAMESPACE, RELEASE } from './chart.js';
 import { AdmissionLoad, type LoadResult } from './load.js';
 import { preparePreviousVersion, type PreviousVersion } from './previousVersion.js';
@@ -25,6 +26,9 @@ import { mainnetStateDir, PRESENT_IMAGE, startMainnet, untilFirstBlock, waitForR
 import { ChangingSet, validatorName } from './validatorSet.js';
 
 const VALIDATORS = 4;
+/** Newcomers begin with a snapshot, as on every chain that is some hours old. Executing all blocks, they hardly gain on a chain that shares their two cores. */
+const SNAPSHOTS = { snapshotEvery: 50, snapshotSyncAbove: 300 };
+const validators = (replicas: number) => ({ validators: { replicas, ...SNAPSHOTS } });
 let mainnet: RunningMainnet;
 let previous: PreviousVersion;
 
@@ -44,14 +48,10 @@ const PRINT_NODE_KEYS = "const fs=require('fs'),d='/data/node-keys/';console.log
 /** Says that whoever listens at host:port, its argument, can be reached. */
 const KNOCK = "const [h,p]=process.argv[1].split(':');require('net').connect(+p,h,()=>{console.log('open');process.exit()})";
 const seconds = (ms: number) => `${(ms / 1_000).toFixed(1)} s`;
-const heightOf = async (endpoint: string) => ((await (await fetch(`${endpoint}/v1/status`)).json()) as { height: number }).height;
 const heights = async () => Promise.all(mainnet.layout.endpoints.map(heightOf));
 
 /** What the ledger holds of the nodes, as validator 0 tells. */
-async function committedNodes(): Promise<NodeRecord[]> {
-  const { entries } = (await (await fetch(`${mainnet.layout.endpoints[0]}/v1/state-list?prefix=${stateKeys.node('')}`)).json()) as { entries: { value: string }[] };
-  return entries.map(({ value }) => JSON.parse(value) as NodeRecord);
-}
+const committedNodes = () => recordsAt<NodeRecord>(mainnet.layout.endpoints[0]!, stateKeys.node(''));
 
 /** What the load was answered while `work` ran. */
 async function underLoad(what: string, work: () => Promise<void>): Promise<LoadResult> {
@@ -127,7 +127,7 @@ describe('a mainnet that helm installed', () => {
     const before = Math.max(...(await heights()));
     let mixed = new Set<string>();
     const result = await underLoad('upgrade', async () => {
-      mixed = await mixedDuring(mainnet.kubectl, () => mainnet.chart.upgrade({ image: PRESENT_IMAGE }));
+      mixed = await mixedDuring(mainnet.kubectl, () => mainnet.chart.upgrade({ image: PRESENT_IMAGE, ...validators(VALIDATORS) }));
     });
     expect(await mainnet.chart.installed()).not.toBe(`mainnet-${previous.version}`);
     const is = await runningImages(mainnet.kubectl);
@@ -190,7 +190,7 @@ describe('a mainnet that helm installed', () => {
     const step = (what: string) => console.log(`    ${seconds(Date.now() - began)}: ${what}`);
     const result = await underLoad('4 → 7 → 4', async () => {
       // No link is opened to who is no member: the new pods wait, and so are not ready.
-      await mainnet.chart.upgrade({ validators: { replicas: 7 } }, { wait: false });
+      await mainnet.chart.upgrade(validators(7), { wait: false });
       expect(await set.inForce()).toEqual(four);
       step('three more pods are asked for');
       await set.change({ add: [fifth] });
@@ -198,6 +198,7 @@ describe('a mainnet that helm installed', () => {
       expect(await set.change({ add: others })).toEqual([...four, ...newcomers]);
       await waitForReady(mainnet.kubectl);
       step('seven decide and are ready');
+      for (const name of newcomers) expect(await must(mainnet.kubectl, ['logs', name, '-n', NAMESPACE, '-c', 'validator'])).toContain('a snapshot was verified');
       const grown = await heightOf(mainnet.layout.endpoints[3]!);
       // Of seven, two may be gone.
       await must(mainnet.kubectl, ['delete', 'pod', '-n', NAMESPACE, validatorName(0), validatorName(1), '--wait=false']);
@@ -207,7 +208,7 @@ describe('a mainnet that helm installed', () => {
       await set.change({ remove: others });
       await set.change({ remove: [fifth] });
       step('four decide');
-      await mainnet.chart.upgrade({ validators: { replicas: VALIDATORS } });
+      await mainnet.chart.upgrade(validators(VALIDATORS));
       step('three pods are gone');
     });
     expect(await set.inForce()).toEqual(four);

@@ -2,11 +2,12 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
-import type { ValidatorSetRecord } from '../../chain/types.js';
+import { stateKeys, type ValidatorSetRecord } from '../../chain/types.js';
 import { quorum } from '../../receipts/quorum.js';
 import { runCommand } from '../cluster/shell/runCommand.js';
 import { must } from '../stack/kubectl.js';
 import { waitFor } from '../stack/waitFor.js';
+import { heightOf, recordsAt } from './askValidator.js';
 import { NAMESPACE, RELEASE } from './chart.js';
 import type { RunningMainnet } from './runningMainnet.js';
 
@@ -28,10 +29,11 @@ export class ChangingSet {
     return waitFor('the set in force', () => this.#told());
   }
 
+  /** Without `bpci validators`, whose start takes half a second of a processor that newcomers need to catch up. */
   async #told(): Promise<string[]> {
-    const { endpoints } = this.mainnet.layout;
-    const sets = JSON.parse(await this.#bpci('validators', '-o', 'json')) as ValidatorSetRecord[];
-    const { height } = (await (await fetch(`${endpoints[0]}/v1/status`)).json()) as { height: number };
+    const [endpoint] = this.mainnet.layout.endpoints as [string];
+    const sets = await recordsAt<ValidatorSetRecord>(endpoint, stateKeys.everyValidatorSet);
+    const height = await heightOf(endpoint);
     return sets.findLast(({ since }) => since <= height + 1)!.set.validators.map(({ address }) => address);
   }
 
@@ -53,8 +55,7 @@ export class ChangingSet {
         const now = await this.#told();
         return now.join() === wanted.join() && now;
       };
-      // Each look is a program that verifies the chain from the genesis on.
-      return await waitFor(`the set ${wanted.join(', ')}`, inForce, { timeoutMs: 180_000, everyMs: 2_000 });
+      return await waitFor(`the set ${wanted.join(', ')}`, inForce);
     } finally {
       rmSync(folder, { recursive: true });
     }
