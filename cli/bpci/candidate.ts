@@ -64,7 +64,7 @@ export function introduction(home: string, peerAddress: HostPort): NewValidator 
   const files = homeFiles(home);
   const keys = loadValidatorKeys(files.key);
   // A member of the genesis that was taken out and comes back has its name there.
-  const listed = loadGenesis(files.genesis).validatorSet.validators.find(({ ed25519PublicKey }) => ed25519PublicKey === keys.ed25519.publicKey);
+  const listed = loadGenesis(files.genesis, files.checked).validatorSet.validators.find(({ ed25519PublicKey }) => ed25519PublicKey === keys.ed25519.publicKey);
   const name = listed?.address ?? readNodeFile(files.config, '--home').name;
   if (name === undefined) throw new CliError(`--home ${home}: neither its genesis nor its node.json names it; make a home that may join with "bpci validators candidate"`);
   return { ...validatorOf(name, keys), endpoint: textOf(peerAddress) };

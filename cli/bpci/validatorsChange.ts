@@ -71,8 +71,9 @@ export async function sign(name: string, home: string, tell: (text: string) => v
   const file = readChange(name);
   const { change, set } = file;
   const { validators } = set;
-  const { ed25519 } = loadValidatorKeys(homeFiles(home).key);
-  const { chainId } = loadGenesis(homeFiles(home).genesis);
+  const files = homeFiles(home);
+  const { ed25519 } = loadValidatorKeys(files.key);
+  const { chainId } = loadGenesis(files.genesis, files.checked);
   const member = validators.find(({ ed25519PublicKey }) => ed25519PublicKey === ed25519.publicKey);
   if (!member) throw new CliError(`--home ${home}: its key ${ed25519.publicKey} is no member of the set that the change is made on; ${names(set)} may sign`);
   const message = changeMessage(chainId, change);
