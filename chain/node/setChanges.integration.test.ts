@@ -6,6 +6,7 @@ import type { ReceiptBundle } from '../../receipts/types.js';
 import { verifyReceipt } from '../../receipts/verify/verifyReceipt.js';
 import { createChainClient } from '../client/chainClient.js';
 import type { NewValidator } from '../types.js';
+import { homeFiles } from './config.js';
 import { bpci, bpciBeside, ProcessSet, until } from './testing/processSet.js';
 import { report, submit, type TestTransaction } from './testing/testClient.js';
 
@@ -82,6 +83,11 @@ describe('a set that changes', () => {
     await passes(3, 4);
     expect(await run('stake', 'unbond', '--key', path.join(set.home(3), 'validator.key'), '--amount', '2000')).toMatch(/2000 BPI of account validator-3 are released at/);
     expect((await set.status(4)).validators.map(({ address }) => address)).toEqual(['validator-0', 'validator-1', 'validator-2', 'validator-4']);
+  });
+
+  it('has those say in their logs that they came or went, and nobody else', () => {
+    const said = (index: number) => readFileSync(homeFiles(set.home(index)).log, 'utf8').match(/this node (?:votes|only follows) from now on/g) ?? [];
+    expect([0, 1, 2, 3, 4].flatMap(said).toSorted()).toEqual(['this node only follows from now on', 'this node votes from now on']);
   });
 
   it('never stopped meanwhile, and lost nothing', async () => {
