@@ -23,6 +23,8 @@ const PODS = '/api/v1/namespaces/payments/pods';
 const WORKERS = 3;
 /** Of each between two creates: the mainnet shares the machine. */
 const PAUSE_MS = 400;
+/** Hundreds that wait for a node would be asked about again and again. Not one by one: for each that goes, kube-router writes all rules of every node anew. */
+const DELETE_EVERY_MS = 15_000;
 
 function pod(name: string, nodeName?: string): object {
   const container = { name: 'main', image: 'enc.local/demo:1', imagePullPolicy: 'Never', resources: { requests: { cpu: '1m', memory: '8Mi' } } };
@@ -44,6 +46,8 @@ const refusalOf = (asked: Promise<unknown>): Promise<KubeError | undefined> =>
 export class AdmissionLoad {
   #running = false;
   #workers: Promise<void>[] = [];
+  #deleting: NodeJS.Timeout | undefined;
+  readonly #admitted: string[] = [];
   readonly #result: LoadResult = { answers: 0, wrong: [], receipts: [], unanswered: 0 };
 
   readonly #api: KubeApi;
@@ -55,10 +59,12 @@ export class AdmissionLoad {
   start(): void {
     this.#running = true;
     this.#workers = Array.from({ length: WORKERS }, (_, worker) => this.#work(worker));
+    this.#deleting = setInterval(() => this.#admitted.splice(0).forEach((name) => void refusalOf(this.#api.delete(`${PODS}/${name}`))), DELETE_EVERY_MS);
   }
 
   async stop(): Promise<LoadResult> {
     this.#running = false;
+    clearInterval(this.#deleting);
     await Promise.all(this.#workers);
     await this.mainnet.kubectl(['delete', 'pods', '-n', 'payments', '-l', 'enc.metanode.io/data-classification=Restricted', '--field-selector=status.phase=Pending', '--wait=false']);
     this.#api.close();
@@ -71,8 +77,7 @@ export class AdmissionLoad {
       const name = `load-${worker}-${turn}`;
       const refusal = await refusalOf(this.#api.create(PODS, pod(name, bad ? this.mainnet.cluster.realNodes[0] : undefined)));
       this.#judge(name, bad, refusal);
-      // Hundreds that wait for a node would be asked about again and again.
-      if (!refusal) await refusalOf(this.#api.delete(`${PODS}/${name}`));
+      if (!refusal) this.#admitted.push(name);
       await sleep(PAUSE_MS);
     }
   }
