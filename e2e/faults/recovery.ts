@@ -11,15 +11,13 @@ const CREATORS = 8;
 const BEFORE_MS = 1_500;
 const AFTER_MS = 4_000;
 
-/** Kills who proposes the next block; milliseconds until there is one above the height that others were at. */
+/** Kills who proposes the next block; the longest time without a block, in milliseconds, until its turn has come again. */
 export async function leaderKilled({ bed, watch }: FaultContext): Promise<number> {
-  const { height } = watch;
-  const leader = (height + 1) % VALIDATORS;
-  await bed.keeper.kill(validatorName(leader));
-  // The block under way may still come: the one after it shows that the chain goes on without its leader.
+  await bed.keeper.kill(validatorName((watch.height + 1) % VALIDATORS));
   const killed = performance.now();
-  await watch.above(Math.max(height, watch.height), PATIENCE_MS);
-  const took = performance.now() - killed;
+  // The next block alone shows nothing: it may have been proposed already.
+  await watch.above(watch.height + VALIDATORS, PATIENCE_MS);
+  const took = watch.longestPause(killed, performance.now());
   await bed.ready();
   return took;
 }
