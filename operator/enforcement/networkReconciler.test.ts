@@ -1,4 +1,5 @@
 // A cut that was made for a pod stays while the watch has not told of the pod's label yet, and goes when none came.
+import { isDeepStrictEqual } from 'node:util';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { RUNTIME_LABELS } from '../../api/labels.js';
 import { aPolicySet, aTrafficRule, NOON, someFacts } from '../../policy/testing/builders.js';
@@ -18,14 +19,18 @@ function start(set = aPolicySet(), admitted: Record<string, AdmissionFacts> = {}
   const notices = new NoticeBook();
   const told: string[] = [];
   const running = new RunningPods();
+  let version = 0;
+  /** What the watch has told; the same as `policies` unless a test holds it back. */
+  const watched = { policies };
   const api = {
-    // As the API server does: fields that an apply does not state stay, those that a merge patch says are null go.
+    // As the API server does: fields that an apply does not state stay, those that a merge patch says are null go, and what changes nothing makes no new version.
     patch: async (path: string, type: string, sent: NetworkPolicy) => {
       const key = `payments/${path.split('/').at(-1)}`;
       const live = policies.get(key);
       const spec = Object.fromEntries(Object.entries({ ...live?.spec, ...sent.spec }).filter(([, value]) => value !== null));
       const now = { ...(type === 'application/apply-patch+yaml' ? sent : live!), spec };
-      policies.set(key, { ...now, metadata: { ...now.metadata, ...sent.metadata, uid: 'u' } });
+      const withVersion = (resourceVersion = '') => ({ ...now, metadata: { ...now.metadata, ...sent.metadata, uid: 'u', resourceVersion } });
+      if (!isDeepStrictEqual(withVersion(live?.metadata.resourceVersion), live)) policies.set(key, withVersion(String((version += 1))));
       return policies.get(key);
     },
     // What has a finalizer stays, and goes on being enforced.
@@ -42,14 +47,14 @@ function start(set = aPolicySet(), admitted: Record<string, AdmissionFacts> = {}
     running,
     admissions: { known: (uid: string) => (remembered ? admitted[uid] : undefined), of: async (uid: string) => admitted[uid] },
     encClusters: { get: () => undefined },
-    networkPolicies: { get: (key: string) => policies.get(key), list: () => [...policies.values()] },
+    networkPolicies: { get: (key: string) => watched.policies.get(key), list: () => [...watched.policies.values()] },
     namespaceLabels: () => ({ 'enc.metanode.io/enforced': 'true' }),
     now: () => Date.now(),
     notices,
     tell: (to: string) => told.push(to),
   } as unknown as NetworkSources);
   const label = (cut: boolean) => running.put({ metadata: { uid: 'p', name: 'p', namespace: 'payments', labels: cut ? { [RUNTIME_LABELS.cut]: 'true' } : {} }, spec: {} } as unknown as Pod);
-  return { api, reconciler, running, label, policies, notices, told, cuts: () => [...policies.keys()].filter((key) => key === `payments/${CUT_POLICY}`) };
+  return { api, reconciler, running, label, policies, watched, notices, told, cuts: () => [...policies.keys()].filter((key) => key === `payments/${CUT_POLICY}`) };
 }
 
 const runs = (uid: string) => ({ metadata: { uid, name: uid, namespace: 'payments' }, spec: { nodeName: 'eu-1' } }) as unknown as Pod;
@@ -105,6 +110,19 @@ it('counts as open for a while when somebody opens or deletes it again and again
   }
   expect(reconciler.isKeptOpen('payments')).toBe(true);
   expect(reconciler.isKeptOpen('others')).toBe(false);
+});
+
+it('counts one edit once, however long the watch takes to tell that it was put right', async () => {
+  const { reconciler, label, policies, watched } = start();
+  label(true);
+  await reconciler.cutOff('payments');
+  const key = `payments/${CUT_POLICY}`;
+  const { spec, ...rest } = policies.get(key)!;
+  policies.set(key, { ...rest, spec: { ...spec, egress: [{}] } });
+  watched.policies = new Map(policies);
+  const passes = [await reconciler.reconcile('payments'), await reconciler.reconcile('payments'), await reconciler.reconcile('payments')];
+  expect(passes.map((pass) => 'receiptId' in pass)).toEqual([true, false, false]);
+  expect(reconciler.isKeptOpen('payments')).toBe(false);
 });
 
 it('is not opened by a policy that passes for one of the operator’s, though a finalizer holds it', async () => {

@@ -132,10 +132,8 @@ const LABELLED_WITHIN_MS = 10_000;
 
 export class NetworkReconciler implements Reconciler {
   readonly name = 'NetworkPolicy';
-  /** As last applied: what differs from it was changed by somebody else. */
-  readonly #applied = new LRUCache<string, object>({ max: REMEMBERED });
-  /** Of which the watch has told since they were applied: one that is gone then was deleted. */
-  readonly #told = new LRUCache<string, true>({ max: REMEMBERED });
+  /** As last applied, and its resourceVersion then: what differs from it was changed by somebody else. */
+  readonly #applied = new LRUCache<string, { content: object; version: string | undefined }>({ max: REMEMBERED });
   /** Namespaces in which a pod is about to be labelled, so that their cut stays until then; ms since the epoch. */
   readonly #cutting = new Map<string, number>();
   /** By namespace, how often its cut was put right since the first time in a minute. */
@@ -247,23 +245,19 @@ export class NetworkReconciler implements Reconciler {
     const content = { spec: policy.spec, lights: policy.metadata.annotations?.[LIGHTS_ANNOTATION] };
     const asWanted = live !== undefined && isDeepStrictEqual(live.spec, policy.spec) && live.metadata.annotations?.[LIGHTS_ANNOTATION] === content.lights;
     if (asWanted) {
-      this.#applied.set(key, content);
-      this.#told.set(key, true);
       // Who was told of the flows changes nothing about them.
-      if (noticesOf(live) !== noticesOf(policy)) await this.#made(policy, live);
+      const { metadata } = noticesOf(live) === noticesOf(policy) ? live : await this.#made(policy, live);
+      this.#applied.set(key, { content, version: metadata.resourceVersion });
       return undefined;
     }
-    const wasTold = this.#told.delete(key);
+    const { resourceVersion: version } = (await this.#takeAway(await this.#made(policy, live), policy)).metadata;
     const before = this.#applied.get(key);
-    const now = await this.#made(policy, live);
-    await this.#takeAway(now, policy);
-    this.#applied.set(key, content);
-    if (before !== undefined && isDeepStrictEqual(before, content)) {
-      if (live === undefined && !wasTold) return undefined;
-      if (name === CUT_POLICY) this.#reopened.set(namespace, (this.#reopened.get(namespace) ?? 0) + 1);
-      return { code: 'Mended', policy };
-    }
-    return { code: live ? 'Changed' : 'Made', policy };
+    this.#applied.set(key, { content, version });
+    if (before === undefined || !isDeepStrictEqual(before.content, content)) return { code: live ? 'Changed' : 'Made', policy };
+    // Nothing was to be put right: the watch has yet to tell of what was written last.
+    if (before.version === version) return undefined;
+    if (name === CUT_POLICY) this.#reopened.set(namespace, (this.#reopened.get(namespace) ?? 0) + 1);
+    return { code: 'Mended', policy };
   }
 
   /** Anew where somebody has filled its annotations or labels until ours do not fit any more. */
@@ -279,10 +273,11 @@ export class NetworkReconciler implements Reconciler {
   }
 
   /** Applying leaves what it does not state to whoever wrote it: rules that somebody added to a cut would open it for good. */
-  async #takeAway({ metadata: { name, namespace, uid }, spec }: NetworkPolicy, wanted: NetworkPolicy): Promise<void> {
-    const patch = mergePatch(spec, wanted.spec);
-    if (Object.keys(patch).length === 0) return;
-    await this.sources.api.patch(RESOURCES.NetworkPolicy.path(name, namespace), 'application/merge-patch+json', { metadata: { uid }, spec: patch });
+  async #takeAway(live: NetworkPolicy, wanted: NetworkPolicy): Promise<NetworkPolicy> {
+    const { name, namespace, uid } = live.metadata;
+    const patch = mergePatch(live.spec, wanted.spec);
+    if (Object.keys(patch).length === 0) return live;
+    return this.sources.api.patch<NetworkPolicy>(RESOURCES.NetworkPolicy.path(name, namespace), 'application/merge-patch+json', { metadata: { uid }, spec: patch });
   }
 
   async #remove(policy: NetworkPolicy): Promise<Change> {
@@ -296,7 +291,6 @@ export class NetworkReconciler implements Reconciler {
       if (!isKubeError(error, 'NotFound', 'Conflict')) throw error;
     }
     this.#applied.delete(`${namespace}/${name}`);
-    this.#told.delete(`${namespace}/${name}`);
     return { code: 'Removed', policy };
   }
 
