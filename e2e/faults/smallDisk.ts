@@ -1,6 +1,7 @@
 // One validator's data on a disk of its own that can be filled: a tmpfs of bounded size, mounted where the process may mount (root).
 import { spawnSync } from 'node:child_process';
-import { closeSync, mkdirSync, openSync, readFileSync, rmSync, writeSync } from 'node:fs';
+import { mkdirSync, readFileSync } from 'node:fs';
+import { open, rm } from 'node:fs/promises';
 import path from 'node:path';
 
 const SIZE_MIB = 512;
@@ -35,17 +36,17 @@ export class SmallDisk {
     if (this.#mounted) this.#mounted = spawnSync('umount', ['-l', this.directory]).status !== 0;
   }
 
-  /** To the last byte: every write after it fails with ENOSPC. */
-  fill(): void {
-    const file = openSync(this.#ballast, 'w');
+  /** To the last byte: every write after it fails with ENOSPC. It takes seconds, in which this process has to go on watching the chain. */
+  async fill(): Promise<void> {
+    const file = await open(this.#ballast, 'w');
     try {
-      for (const piece of [PIECE, ODD]) untilFull(() => writeSync(file, piece));
+      for (const piece of [PIECE, ODD]) await untilFull(() => file.write(piece));
     } finally {
-      closeSync(file);
+      await file.close();
     }
   }
-  empty(): void {
-    rmSync(this.#ballast, { force: true });
+  async empty(): Promise<void> {
+    await rm(this.#ballast, { force: true });
   }
 
   get #ballast(): string {
@@ -53,9 +54,9 @@ export class SmallDisk {
   }
 }
 
-function untilFull(write: () => number): void {
+async function untilFull(write: () => Promise<unknown>): Promise<void> {
   try {
-    for (;;) write();
+    for (;;) await write();
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'ENOSPC') throw error;
   }

@@ -32,11 +32,11 @@ export const storageFaults: Fault[] = [
     kind: 'disk full',
     impossible: ({ bed }) => (bed.disk.there ? undefined : 'mounting a small disk needs root'),
     async inject({ bed }) {
-      bed.disk.fill();
+      await bed.disk.fill();
       try {
         await sleep(FULL_MS);
       } finally {
-        bed.disk.empty();
+        await bed.disk.empty();
       }
       return `validator ${ON_SMALL_DISK}, no byte left for ${FULL_MS / 1_000} s`;
     },
