@@ -1,7 +1,8 @@
 // The Kubernetes API as plain JSON over one pool of kept connections.
 // Plain JSON, because a pod's spec is hashed as the API server states it: typed clients drop fields that they do not know.
-import type { IncomingMessage, RequestOptions } from 'node:http';
+import type { ClientRequest, IncomingMessage, RequestOptions } from 'node:http';
 import https from 'node:https';
+import { readBody } from '../api/readBody.js';
 import { KubeError } from './kubeError.js';
 
 export type Query = Readonly<Record<string, string | number | boolean | undefined>>;
@@ -40,6 +41,13 @@ interface Asked {
   longest?: number | undefined;
 }
 
+interface Way {
+  signal?: AbortSignal;
+  agent?: https.Agent;
+  /** Gets the request, to end it by: a signal costs much of what a request does. */
+  sent?: Set<ClientRequest>;
+}
+
 const TIMEOUT_MS = 30_000;
 /** A kept connection to a machine that is gone stays open and silent for a while: what may be done twice is asked again over a new one then. */
 export const SILENT_MS = 2_000;
@@ -68,16 +76,7 @@ export function pathOn(server: URL, path: string, query: Query = {}): string {
 const tooLong = (what: string, longest: number, unit = 'characters') => new KubeError('TooLong', 0, `${what} more than ${longest} ${unit}`);
 
 /** Rejects with KubeError 'TooLong'. */
-async function readAll(answer: IncomingMessage, longest = Infinity): Promise<string> {
-  const chunks: Buffer[] = [];
-  let length = 0;
-  for await (const chunk of answer as AsyncIterable<Buffer>) {
-    length += chunk.length;
-    if (length > longest) throw tooLong('the answer has', longest, 'bytes');
-    chunks.push(chunk);
-  }
-  return Buffer.concat(chunks).toString('utf8');
-}
+const readAll = (answer: IncomingMessage, longest = Infinity): Promise<string> => readBody(answer, longest, () => tooLong('the answer has', longest, 'bytes'));
 
 /** Each line as it comes; what no line break has ended yet is none. Rejects with KubeError 'TooLong' after so many characters. */
 export async function eachLine(chunks: AsyncIterable<string>, onLine: (line: string) => void, longest = Infinity): Promise<void> {
@@ -147,7 +146,8 @@ export class HttpsKubeApi implements KubeApi {
   }
 
   /** All but a watch has to be answered, to its end, within TIMEOUT_MS. */
-  async #open(method: string, path: string, content: { type?: string; body?: unknown }, signal?: AbortSignal, agent = this.#agent): Promise<IncomingMessage> {
+  async #open(method: string, path: string, content: { type?: string; body?: unknown }, way: Way = {}): Promise<IncomingMessage> {
+    const { signal, agent = this.#agent, sent } = way;
     const body = content.body === undefined ? undefined : Buffer.from(JSON.stringify(content.body));
     const { headers, ...credentials } = await this.#options();
     const { hostname, port } = this.#server;
@@ -170,6 +170,7 @@ export class HttpsKubeApi implements KubeApi {
         },
         resolve,
       );
+      sent?.add(request);
       const end = () => request.destroy(closed());
       this.#underWay.add(end);
       const late = agent === this.#watching ? undefined : setTimeout(() => request.destroy(new Error(`no answer within ${TIMEOUT_MS / 1_000} s`)), TIMEOUT_MS).unref();
@@ -180,7 +181,7 @@ export class HttpsKubeApi implements KubeApi {
       request.once('socket', (socket) => socket.setKeepAlive(true, PROBE_AFTER_MS));
       request.once('error', (cause: NodeJS.ErrnoException) => {
         // The API server closed a kept connection just as it was taken up again.
-        if (method === 'GET' && request.reusedSocket && cause.code === 'ECONNRESET' && !signal?.aborted) this.#open(method, path, content, signal, agent).then(resolve, reject);
+        if (method === 'GET' && request.reusedSocket && cause.code === 'ECONNRESET' && !signal?.aborted) this.#open(method, path, content, way).then(resolve, reject);
         else reject(new KubeError('Unreachable', 0, `${method} ${path}: ${cause.message}`, { cause }));
       });
       request.end(body);
@@ -189,12 +190,10 @@ export class HttpsKubeApi implements KubeApi {
 
   /** Asked again where no answer begins in time; the first one counts. */
   async #openRepeatedly(method: string, path: string, content: Pick<Asked, 'type' | 'body'>): Promise<IncomingMessage> {
-    const tries: AbortController[] = [];
+    const sent = new Set<ClientRequest>();
     const ask = async (): Promise<IncomingMessage> => {
-      const own = new AbortController();
-      tries.push(own);
-      const answer = await this.#open(method, path, content, own.signal);
-      for (const other of tries) if (other !== own) other.abort();
+      const answer = await this.#open(method, path, content, { sent });
+      for (const other of sent) if (other.socket !== answer.socket) other.destroy(new Error('another try was answered'));
       return answer;
     };
     const first = ask();
@@ -246,7 +245,7 @@ export class HttpsKubeApi implements KubeApi {
 
   async watch(path: string, query: Query, onLine: (line: unknown) => void, signal: AbortSignal, begun?: () => void): Promise<void> {
     const full = pathOn(this.#server, path, { ...query, watch: true });
-    const answer = await this.#open('GET', full, {}, signal, this.#watching);
+    const answer = await this.#open('GET', full, {}, { signal, agent: this.#watching });
     if (answer.statusCode !== 200) throw KubeError.fromAnswer(`watch ${path}`, answer.statusCode ?? 0, await readAll(answer));
     begun?.();
     try {

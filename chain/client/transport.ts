@@ -1,6 +1,7 @@
 // HTTP to one validator: connections kept alive, answers bounded in size and time, errors with a code.
 import http from 'node:http';
 import https from 'node:https';
+import { readBody } from '../../api/readBody.js';
 import { parseAnswer } from './parseAnswer.js';
 
 export type TransportErrorCode = 'BadEndpoint' | 'Unreachable' | 'TimedOut' | 'TooLarge' | 'BadAnswer' | 'Gone';
@@ -57,16 +58,20 @@ export class Transport {
 
   /** Any status is an answer; what is no JSON, too large or too late is a TransportError. */
   async request(request: Request): Promise<Answer> {
-    const late = new AbortController();
-    const timer = setTimeout(() => late.abort(), request.timeoutMs);
-    const signal = request.signal ? AbortSignal.any([late.signal, request.signal]) : late.signal;
+    // Not by a signal of its own: listening to one costs much of what a request does.
+    let sent: http.ClientRequest | undefined;
+    let late = false;
+    const timer = setTimeout(() => {
+      late = true;
+      sent?.destroy(new Error('late'));
+    }, request.timeoutMs);
     try {
-      const response = await this.#send({ ...request, signal });
+      const response = await this.#send(request, (begun) => (sent = begun));
       const text = await readText(response);
       return { status: response.statusCode ?? 0, body: parse(text, request.path) };
     } catch (cause) {
       if (cause instanceof TransportError) throw cause;
-      if (late.signal.aborted) throw new TransportError('TimedOut', `no answer within ${request.timeoutMs} ms`, { cause });
+      if (late) throw new TransportError('TimedOut', `no answer within ${request.timeoutMs} ms`, { cause });
       throw new TransportError('Unreachable', reasonOf(cause), { cause });
     } finally {
       clearTimeout(timer);
@@ -100,14 +105,15 @@ export class Transport {
     this.#agent.destroy();
   }
 
-  #send(request: Request): Promise<http.IncomingMessage> {
+  #send(request: Request, begun?: (sent: http.ClientRequest) => void): Promise<http.IncomingMessage> {
     const { method = 'GET', path, body, signal } = request;
     const headers = body === undefined ? {} : { 'content-type': 'application/json', 'content-length': Buffer.byteLength(body) };
     return new Promise((resolve, reject) => {
       const sent = this.#client.request(new URL(path, this.#base), { method, headers, signal, agent: this.#agent }, resolve);
+      begun?.(sent);
       sent.on('error', (error: NodeJS.ErrnoException) => {
         // The validator closed a kept connection just as it was taken up again: nothing was received, a new one is tried.
-        if (sent.reusedSocket && error.code === 'ECONNRESET' && !signal?.aborted) this.#send(request).then(resolve, reject);
+        if (sent.reusedSocket && error.code === 'ECONNRESET' && !signal?.aborted) this.#send(request, begun).then(resolve, reject);
         else reject(error);
       });
       sent.end(body);
@@ -115,19 +121,7 @@ export class Transport {
   }
 }
 
-async function readText(response: http.IncomingMessage): Promise<string> {
-  const chunks: Buffer[] = [];
-  let bytes = 0;
-  for await (const chunk of response as AsyncIterable<Buffer>) {
-    bytes += chunk.length;
-    if (bytes > MAX_ANSWER_BYTES) {
-      response.destroy();
-      throw new TransportError('TooLarge', `the answer is larger than ${MAX_ANSWER_BYTES} bytes`);
-    }
-    chunks.push(chunk);
-  }
-  return Buffer.concat(chunks).toString('utf8');
-}
+const readText = (response: http.IncomingMessage): Promise<string> => readBody(response, MAX_ANSWER_BYTES, () => new TransportError('TooLarge', `the answer is larger than ${MAX_ANSWER_BYTES} bytes`));
 
 function parse(text: string, path: string): unknown {
   try {

@@ -1,0 +1,19 @@
+// The body of an HTTP answer as text. By events: an async iterator takes longer to set up than a short answer takes to read.
+import type { Readable } from 'node:stream';
+
+/** Rejects with what the stream fails of, and with `tooLong()` after more than `longest` bytes, which ends it. */
+export function readBody(stream: Readable, longest: number, tooLong: () => Error): Promise<string> {
+  return new Promise((resolve, reject) => {
+    if (stream.destroyed) return reject(stream.errored ?? new Error('the answer broke off'));
+    const chunks: Buffer[] = [];
+    let length = 0;
+    stream.on('data', (chunk: Buffer) => {
+      length += chunk.length;
+      if (length > longest) stream.destroy(tooLong());
+      else chunks.push(chunk);
+    });
+    stream.on('end', () => resolve(Buffer.concat(chunks).toString('utf8')));
+    stream.on('error', reject);
+    stream.on('close', () => stream.readableEnded || reject(new Error('the answer broke off')));
+  });
+}
