@@ -165,7 +165,7 @@ export class ChainState {
 
   /** What a vote agreed on is no reason to fork: without the code for the next block, this validator ends. Throws NodeError 'UnsupportedProtocol'. */
   #mustSupportNext(): void {
-    const version = protocolAt(this.store, this.height + 1);
+    const version = protocolAt(this.state, this.height + 1);
     if (version <= SUPPORTED_PROTOCOL) return;
     throw new NodeError(
       'UnsupportedProtocol',

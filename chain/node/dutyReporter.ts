@@ -36,10 +36,10 @@ export class DutyReporter {
 
   /** After each block. */
   async committed(): Promise<void> {
-    const { genesis, store, height, header } = this.chain;
+    const { genesis, state, height, header } = this.chain;
     const rank = this.hooks.rank();
-    if (!genesis.economy || rank === null || store.get(stateKeys.account(this.account.publicKey)) === undefined) return;
-    const parameters = agreedParameters(new Overlay(store), genesis);
+    if (!genesis.economy || rank === null || state.get(stateKeys.account(this.account.publicKey)) === undefined) return;
+    const parameters = agreedParameters(new Overlay(state), genesis);
     const slot = slotOf({ timestamp: header.timestamp, parameters });
     if (slot !== this.#slot) {
       this.#slot = slot;

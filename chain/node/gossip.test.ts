@@ -45,6 +45,13 @@ describe('Gossip', () => {
     expect(told.slice(1)).toEqual([[1, 'announce', [c]], [1, 'announce', [a]], [2, 'announce', [a]], [1, 'announce', [c]], [2, 'announce', [c]]]); // prettier-ignore
   });
 
+  it('sends everybody at once what this validator made itself, and announces it to nobody', () => {
+    const { gossip, told } = start();
+    gossip.share('{}');
+    vi.advanceTimersByTime(2_000);
+    expect(told).toEqual([[1, 'transactions', ['{}']], [2, 'transactions', ['{}']]]); // prettier-ignore
+  });
+
   it('asks who announced it for what has not come by itself, once', () => {
     const { gossip, told, waiting } = start({ executed: [c] });
     gossip.announced(3, [a, b, c]);

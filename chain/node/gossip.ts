@@ -42,6 +42,12 @@ export class Gossip {
     this.#timer ??= setTimeout(() => this.#tellProposers(), PROPOSERS_AFTER_MS);
   }
 
+  /** What this validator made itself: nobody else has it, and all would ask. */
+  share(raw: string): void {
+    const message = encodePeerMessage('transactions', { transactions: [raw] });
+    for (const peer of this.hooks.others()) this.hooks.send(peer, message);
+  }
+
   /** To a validator that has just come: all that it may not have. */
   greet(peer: number, ids: string[]): void {
     this.#announce(ids, [peer]);

@@ -155,7 +155,7 @@ export class Validator {
     this.#member = self() !== null;
     this.#intake = new Intake(this.#chain, this.#pool, mempool.log, { index: self, privateKey: keys.ed25519.privateKey }, {
       added: () => this.#pace.added(),
-      accepted: (entry) => this.#pace.accepted(entry),
+      accepted: (entry) => (entry.unhurried && entry.sender === keys.ed25519.publicKey ? this.#gossip.share(entry.raw) : this.#pace.accepted(entry)),
       refused: (raw, code) => this.#reports.refused(raw, code),
     });
     const waiting = await this.#intake.restore(mempool.found);
@@ -387,7 +387,7 @@ export class Validator {
     if (!this.#sync.syncing) this.#condition.runs(height);
     if (seconds !== undefined) this.metrics.blockLatency.observe(seconds);
     this.metrics.blockTransactions.observe(block.transactions.length);
-    this.hooks.logger.debug('a block is final', { height, transactions: block.transactions.length, ms: seconds === undefined ? undefined : Math.round(seconds * 1_000) });
+    if (this.hooks.logger.isDebugEnabled()) this.hooks.logger.debug('a block is final', { height, transactions: block.transactions.length, ms: seconds === undefined ? undefined : Math.round(seconds * 1_000) });
     for (const listener of this.#listeners) listener(height);
     this.#mempoolLog.prune(() => this.#pool.own().map(({ raw }) => raw)).catch((error: unknown) => this.#fatal(error));
   }

@@ -147,7 +147,7 @@ export class LevelMeter {
   }
 
   #hasAccount(publicKey: string): boolean {
-    return this.chain.store.get(stateKeys.account(publicKey)) !== undefined;
+    return this.chain.state.get(stateKeys.account(publicKey)) !== undefined;
   }
 
   async #state(samples: HourSamples): Promise<void> {
