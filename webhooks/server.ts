@@ -15,7 +15,7 @@ const SMALL_BODY_BYTES = 128 * 1024;
 const HEADERS_TIMEOUT_MS = 5_000;
 const REQUEST_TIMEOUT_MS = 10_000;
 /** Node looks for requests that take too long only so often. */
-const CHECK_CONNECTIONS_MS = 1_000;
+const CHECK_CONNECTIONS_MS = 5_000;
 const KEEP_ALIVE_MS = 60_000;
 const MAX_CONNECTIONS = 1_024;
 const MAX_HEADER_BYTES = 16 * 1024;

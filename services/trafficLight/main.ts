@@ -14,7 +14,7 @@ import { decide } from './decide.js';
 import { createMetrics } from './metrics.js';
 
 const ASK_SERVICE_MS = 1_000;
-const LIMITS = { maxHeaderSize: 16_384, headersTimeout: 5_000, requestTimeout: 15_000, connectionsCheckingInterval: 1_000, keepAliveTimeout: 60_000 };
+const LIMITS = { maxHeaderSize: 16_384, headersTimeout: 5_000, requestTimeout: 15_000, connectionsCheckingInterval: 5_000, keepAliveTimeout: 60_000 };
 const MAX_CONNECTIONS = 1_024;
 
 const reasonOf = (error: unknown) => (error instanceof Error ? error.message : String(error));

@@ -25,7 +25,7 @@ import { validatorRoutes } from './validatorRoutes.js';
 
 const HEADERS_TIMEOUT_MS = 10_000;
 const REQUEST_TIMEOUT_MS = 30_000;
-const CHECK_TIMEOUTS_EVERY_MS = 2_000;
+const CHECK_TIMEOUTS_EVERY_MS = 5_000;
 const KEEP_ALIVE_MS = 65_000;
 const MAX_CONNECTIONS = 2_048;
 
