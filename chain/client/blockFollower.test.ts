@@ -1,5 +1,5 @@
 // Blocks come in order, verified, once each, whatever the validator that is followed does.
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { FinalisedBlock } from '../types.js';
 import type { Validators } from './askValidators.js';
 import { BlockFollower, causeToLook } from './blockFollower.js';
@@ -7,6 +7,7 @@ import { silentLogger } from './clientLogger.js';
 import { EndpointPool } from './endpointPool.js';
 import { HeaderChain } from './headerChain.js';
 import { UnknownSetError } from './knownSets.js';
+import { PendingResults } from './pendingResults.js';
 import type { FakeValidator } from './testing/fakeValidator.js';
 import { FakeNetwork } from './testing/network.js';
 import { strangersChain } from './testing/strangers.js';
@@ -54,6 +55,16 @@ describe('blocks', () => {
       commit(network.chain.transaction('node.report', { i: 1 }));
       await expect.poll(() => heights).toEqual([2, 3, 4, 5, 6]);
       expect(certified.mock.calls.map(([{ header }]) => header.height)).toEqual([4, 6]);
+    });
+
+    it('as are those in which validators only report of themselves', async () => {
+      const client = await network.startedClient(patient);
+      const { heights } = collect(client);
+      const certified = vi.spyOn(HeaderChain.prototype, 'certify').mockClear();
+      commit(network.chain.transaction('participation.report'), network.chain.transaction('node.heartbeat'));
+      commit(network.chain.transaction('node.heartbeat'), network.chain.transaction('node.report'));
+      await expect.poll(() => heights).toEqual([2, 3]);
+      expect(certified.mock.calls.map(([{ header }]) => header.height)).toEqual([3]);
     });
 
     it('without waiting for more when a result is waited for, or none comes', async () => {
@@ -192,16 +203,40 @@ it('a validator is distrusted for validators to whom it shows no step, but not w
 });
 
 describe('the other validators are asked for their heights', () => {
-  const atRest = { waiting: false, silentMs: 2_000, ageMs: 2_000, passed: 3 };
+  const atRest = { waiting: false, silentMs: 2_000, ageMs: 2_000, unaskedMs: 4_000 };
   it.each([
     ['when a result is waited for', { ...atRest, waiting: true, silentMs: 0 }, true],
     ['when no block has come for longer than an empty one takes', { ...atRest, silentMs: 3_000 }, true],
-    ['soon when blocks come and are old', { ...atRest, ageMs: 3_000, passed: 9 }, true],
-    ['soon when blocks are of a time to come, for then this clock is behind', { ...atRest, ageMs: -3_000, passed: 9 }, true],
-    ['now and then whatever comes, for this clock may be as wrong as the blocks are old', { ...atRest, passed: 59 }, true],
-    ['not soon when blocks come and are new', { ...atRest, passed: 58 }, false],
+    ['soon when blocks come and are old', { ...atRest, ageMs: 3_000, unaskedMs: 10_000 }, true],
+    ['soon when blocks are of a time to come, for then this clock is behind', { ...atRest, ageMs: -3_000, unaskedMs: 10_000 }, true],
+    ['now and then whatever comes, for this clock may be as wrong as the blocks are old', { ...atRest, unaskedMs: 300_000 }, true],
+    ['not soon when blocks come and are new', { ...atRest, unaskedMs: 299_000 }, false],
     ['not while blocks come and nobody waits', atRest, false],
-  ])('%s', (_, state, asked) => expect(causeToLook(state, { quietMs: 3_000 })).toBe(asked));
+  ])('%s', (_, state, asked) => expect(causeToLook(state, { quietMs: 3_000, watchMs: 1_000 })).toBe(asked));
+
+  it.each([
+    ['as soon as it has been quiet for too long', undefined, 3_000],
+    ['a second after a result began to be waited for, though the next look was further away', 1_100, 2_100],
+  ])('%s', async (_, awaitedAt, askedAt) => {
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] });
+    onTestFinished(() => void vi.useRealTimers());
+    const pool = new EndpointPool(network.endpoints, DEFAULT_TIMING);
+    const asked: number[] = [];
+    const askOne = async () => (asked.push(performance.now()), { height: 0 });
+    const results = new PendingResults(() => follower.resultAwaited());
+    const follower: BlockFollower = new BlockFollower(
+      { pool, askOne } as unknown as Validators,
+      { head: { height: 1, timestamp: Date.now() }, sets: { steps: [] }, extendBy: () => undefined } as unknown as HeaderChain,
+      network.chain.snapshots[0]!.frontier,
+      { timing: DEFAULT_TIMING, logger: silentLogger, onBlock: () => undefined, waitedMs: () => results.waitedMs, lost: () => undefined },
+    );
+    follower.start();
+    if (awaitedAt !== undefined) setTimeout(() => void results.expect('id', 100), awaitedAt);
+    vi.advanceTimersByTime(3_000);
+    expect(asked).toEqual([askedAt, askedAt, askedAt]);
+    await follower.stop();
+    pool.close();
+  });
 
   it('so that one that keeps blocks back is left, though nobody waits for a result', async () => {
     const client = await network.startedClient({ timing: { watchMs: 5, quietMs: 600_000 } });

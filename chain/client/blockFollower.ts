@@ -2,6 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { MerkleFrontier } from '../../receipts/merkle/merkleFrontier.js';
 import type { BlockHeader } from '../../receipts/types.js';
+import { isOfUnhurried } from '../patience.js';
 import type { FinalisedBlock } from '../types.js';
 import { certifiedHeaders, finalisedBlock, statusAnswer } from './answers.js';
 import type { Validators } from './askValidators.js';
@@ -18,18 +19,18 @@ import { verifyBody } from './verifyBlock.js';
 
 /** In first pauses: 2 s by default. */
 const LONGEST_PAUSE = 40;
-/** Blocks may come without a pause and still be old: so often the others are looked at where the blocks' time is not now, and where it is, for this clock may be wrong as well. */
-const LOOK_ANYWAY_EVERY = { old: 10, fresh: 60 };
+/** Blocks may come without a pause and still be old: after so many `watchMs` the others are looked at where the blocks' time is not now, and where it is, for this clock may be wrong as well. */
+const LOOK_ANYWAY_EVERY = { old: 10, fresh: 300 };
 
 export type BlockListener = (block: FinalisedBlock, results: FinalisedResult[]) => void;
 
 /**
  * Whether the others are asked for their heights now. Clients that ask every validator every second are a fifth of what validators do at rest.
- * `waiting` = for a result, longer than a validator may be behind; `silentMs` = since the last block; `ageMs` = of the last block by its certified time and this clock; `passed` = looks that had no cause since the last that had.
+ * `waiting` = for a result, longer than a validator may be behind; `silentMs` = since the last block; `ageMs` = of the last block by its certified time and this clock; `unaskedMs` = since they were last asked.
  */
-export function causeToLook({ waiting, silentMs, ageMs, passed }: { waiting: boolean; silentMs: number; ageMs: number; passed: number }, { quietMs }: Pick<Timing, 'quietMs'>): boolean {
+export function causeToLook({ waiting, silentMs, ageMs, unaskedMs }: { waiting: boolean; silentMs: number; ageMs: number; unaskedMs: number }, { quietMs, watchMs }: Pick<Timing, 'quietMs' | 'watchMs'>): boolean {
   const every = LOOK_ANYWAY_EVERY[Math.abs(ageMs) < quietMs ? 'fresh' : 'old'];
-  return waiting || silentMs >= quietMs || passed >= every - 1;
+  return waiting || silentMs >= quietMs || unaskedMs >= every * watchMs;
 }
 
 export class BlockFollower {
@@ -37,10 +38,12 @@ export class BlockFollower {
   #current: { endpoint: Endpoint; abort: AbortController } | undefined;
   #running: Promise<void> = Promise.resolve();
   #watch: NodeJS.Timeout | undefined;
-  /** Of the present stream: empty blocks after the head that wait to be checked with the next one. */
+  /** Of the present stream: blocks after the head that concern nobody here, and wait to be checked with the next one. */
   #held: FinalisedBlock[] = [];
   #blockAt = performance.now();
-  #passed = 0;
+  #askedAt = performance.now();
+  /** The next look is more than `watchMs` away: nothing can give cause for one before. */
+  #resting = false;
 
   /** `frontier` = the log's edge at the chain's head. */
   constructor(
@@ -52,11 +55,16 @@ export class BlockFollower {
 
   start(): void {
     this.#running = this.#run();
-    this.#watch = setInterval(() => this.#hasCause() && void this.#lookAround(), this.options.timing.watchMs);
+    this.#watchAfter(this.options.timing.watchMs);
+  }
+
+  /** To be called when a result is waited for, after none was. */
+  resultAwaited(): void {
+    if (this.#resting && !this.#stopped.signal.aborted) this.#watchAfter(this.options.timing.watchMs);
   }
 
   async stop(): Promise<void> {
-    clearInterval(this.#watch);
+    clearTimeout(this.#watch);
     this.#stopped.abort();
     this.#current?.abort.abort();
     await this.#running;
@@ -100,8 +108,7 @@ export class BlockFollower {
     if (block.header.height <= this.#newest.height) return;
     this.#blockAt = performance.now();
     this.#held.push(block);
-    const isEmpty = block.statements.length === 0;
-    if (!isEmpty || this.#held.length >= this.options.timing.emptyTogether || this.options.waitedMs() !== undefined) this.#takeHeld();
+    if (!block.statements.every(isOfUnhurried) || this.#held.length >= this.options.timing.emptyTogether || this.options.waitedMs() !== undefined) this.#takeHeld();
   }
 
   /** One certificate covers the blocks before it by their hashes. */
@@ -124,12 +131,21 @@ export class BlockFollower {
     return this.#held.at(-1)?.header ?? this.chain.head;
   }
 
-  #hasCause(): boolean {
+  #watchAfter(ms: number): void {
+    clearTimeout(this.#watch);
+    this.#resting = ms > this.options.timing.watchMs;
+    this.#watch = setTimeout(() => this.#lookIfCause(), ms);
+  }
+
+  #lookIfCause(): void {
     const { timing, waitedMs } = this.options;
-    const seen = { silentMs: performance.now() - this.#blockAt, ageMs: Date.now() - this.#newest.timestamp };
-    const cause = causeToLook({ waiting: (waitedMs() ?? 0) > timing.behindMs, ...seen, passed: this.#passed }, timing);
-    this.#passed = cause ? 0 : this.#passed + 1;
-    return cause;
+    const [now, waited] = [performance.now(), waitedMs()];
+    const silentMs = now - this.#blockAt;
+    const untilQuiet = waited === undefined ? Math.min(timing.quietMs - silentMs, LOOK_ANYWAY_EVERY.old * timing.watchMs) : 0;
+    this.#watchAfter(Math.max(timing.watchMs, Math.ceil(untilQuiet)));
+    if (!causeToLook({ waiting: (waited ?? 0) > timing.behindMs, silentMs, ageMs: Date.now() - this.#newest.timestamp, unaskedMs: now - this.#askedAt }, timing)) return;
+    this.#askedAt = now;
+    void this.#lookAround();
   }
 
   /** A followed validator that keeps blocks back is found out by what the others prove. */

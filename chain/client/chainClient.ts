@@ -41,7 +41,7 @@ export interface ChainClientOptions {
 
 type Listener = (block: FinalisedBlock) => void;
 
-const SAVE_HEAD_MS = 10_000;
+const SAVE_HEAD_MS = 60_000;
 
 function endProgram(error: ChainError): void {
   process.nextTick(() => {
@@ -62,7 +62,7 @@ class VerifyingChainClient implements ChainClient {
   readonly #pool: EndpointPool;
   readonly #chain: HeaderChain;
   readonly #validators: Validators;
-  readonly #results = new PendingResults();
+  readonly #results = new PendingResults(() => this.#follower?.resultAwaited());
   readonly #state: VerifyingStateReader;
   readonly #policies: PolicySetFollower;
   readonly #receipts: ReceiptReader;

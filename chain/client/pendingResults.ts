@@ -13,6 +13,9 @@ interface Pending {
 export class PendingResults {
   readonly #pending = new Map<string, Pending>();
 
+  /** `awaited`: one is waited for, after none was. */
+  constructor(private readonly awaited: () => void = () => undefined) {}
+
   /** How long the oldest has waited; undefined when none does. */
   get waitedMs(): number | undefined {
     const [oldest] = this.#pending.values();
@@ -24,6 +27,7 @@ export class PendingResults {
     const result = new Promise<FinalisedResult>((resolve, reject) => {
       this.#pending.set(transactionId, { validUntil, since: performance.now(), resolve, reject });
     });
+    if (this.#pending.size === 1) this.awaited();
     // Nobody may be waiting for it.
     result.catch(() => undefined);
     return result;

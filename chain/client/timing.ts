@@ -11,7 +11,7 @@ export interface Timing {
   quietMs: number;
   /** How long the followed validator may be behind a block that others have proved. */
   behindMs: number;
-  /** Empty blocks whose certificates are checked as one, by the last; what follows the chain for long is so many blocks behind at rest, less one. */
+  /** Blocks that are empty, or hold only what validators report of themselves, and whose certificates are checked as one, by the last; what follows the chain for long is so many blocks behind at rest, less one. */
   emptyTogether: number;
   /** Without a byte (heartbeats come where no block did for 5 s) the stream is taken for dead. */
   idleMs: number;
@@ -56,7 +56,7 @@ export const DEFAULT_TIMING: Timing = {
   startMs: 60_000,
   retryMs: 50,
   distrustMs: 30_000,
-  policyMs: 30_000,
+  policyMs: 300_000,
 };
 
 /** For programs that run for months: checking a certificate is most of what following a chain at rest costs. */

@@ -8,11 +8,13 @@ const EVERY_MS = 10_000;
 const UNANSWERED = 3;
 
 /** Rejects with the last error when no validator answered several questions in a row, or when `until` is aborted; never resolves. */
-export async function chainLost(client: Pick<ChainClient, 'getState'>, until: AbortSignal, everyMs = EVERY_MS): Promise<never> {
+export async function chainLost(client: Pick<ChainClient, 'getState' | 'head'>, until: AbortSignal, everyMs = EVERY_MS): Promise<never> {
   for (let unanswered = 0; ; ) {
+    const before = client.head();
     await sleep(everyMs, undefined, { signal: until });
     try {
-      await client.getState(stateKeys.currentPolicySet);
+      // A block that came is an answer.
+      if (client.head() === before) await client.getState(stateKeys.currentPolicySet);
       unanswered = 0;
     } catch (error) {
       unanswered = describeError(error).code === 'Unreachable' ? unanswered + 1 : 0;
