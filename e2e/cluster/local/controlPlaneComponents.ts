@@ -18,7 +18,6 @@ import {
 import type { LocalLayout } from './layout.js';
 import type { Ports } from './ports.js';
 import { apiServerIsReady, controllerIsHealthy, etcdIsHealthy } from './readiness.js';
-import { isFree } from './freePorts.js';
 
 export interface ControlPlaneSettings {
   layout: LocalLayout;
@@ -92,7 +91,7 @@ export function controlPlaneComponents({ layout, ports, pki, binaries, audit }: 
       stagesFile,
       ...certificateInputs(pki, 'kwok-server'),
     ]),
-    ready: async () => !(await isFree(ports.kwok)),
+    ready: () => controllerIsHealthy(ports.kwok),
   };
   return { store: [etcd, apiServer], controllers: [controllerManager, scheduler, kwok] };
 }

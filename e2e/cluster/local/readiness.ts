@@ -13,7 +13,7 @@ export interface Credentials {
   ca?: string;
   cert?: string;
   key?: string;
-  /** The controller manager's and the scheduler's own certificates are self-made; only their health is asked, and nothing is sent. */
+  /** The controller manager's and the scheduler's own certificates are self-made, kwok's is a node's; only their health is asked, and nothing is sent. */
   anyServer?: boolean;
 }
 
