@@ -106,8 +106,8 @@ bench-ledger: build ## measure the ledger alone: blocks, a large state, a year o
 soak: build ## four validators under load and random kill -9, then their own data checked: make soak SECONDS=180
 	node dist/e2e/soak/main.js $(or $(SECONDS),180)
 
-bench-faults: build ## the whole product under load and faults, then checked independently: make bench-faults SECONDS=240 SEED=1
-	node dist/e2e/faults/main.js $(or $(SECONDS),240) $(SEED)
+bench-faults: build ## the whole product under load and faults, then checked independently: make bench-faults SECONDS=240 SETTLE=no SEED=1
+	node dist/e2e/faults/main.js $(or $(SECONDS),240) $(or $(SETTLE),yes) $(SEED)
 
 clean: ## remove build output (not the cache, not .enc)
 	rm -rf dist coverage

@@ -67,6 +67,11 @@ export class Load {
     await this.#client.stop();
   }
 
+  /** Those that were not seen bound yet when it was stopped. */
+  async removePods(): Promise<void> {
+    await this.bed.api.delete(`${PODS}?labelSelector=faults%3Dload`, { gracePeriodSeconds: 0 });
+  }
+
   get claims(): Claims {
     return {
       transactions: [...this.#transactions],

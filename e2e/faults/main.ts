@@ -1,4 +1,4 @@
-// make bench-faults: the whole product under load and faults, then checked by a program of its own: node dist/e2e/faults/main.js [seconds] [seed].
+// make bench-faults: the whole product under load and faults, then checked by a program of its own: node dist/e2e/faults/main.js [seconds] [yes|no: settle] [seed].
 import { spawnSync } from 'node:child_process';
 import { randomInt } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
@@ -12,9 +12,10 @@ import { report } from './report.js';
 import { run } from './run.js';
 
 const seconds = Number(process.argv[2] ?? 240);
-const seed = Number(process.argv[3] ?? randomInt(2 ** 31));
-if (!Number.isInteger(seconds) || seconds < 0 || !Number.isInteger(seed)) {
-  console.error('faults: give whole seconds, and a whole number as seed');
+const settle = process.argv[3] ?? 'yes';
+const seed = Number(process.argv[4] ?? randomInt(2 ** 31));
+if (!Number.isInteger(seconds) || seconds < 0 || !['yes', 'no'].includes(settle) || !Number.isInteger(seed)) {
+  console.error('faults: give whole SECONDS, yes or no as SETTLE, and a whole number as SEED');
   process.exit(2);
 }
 const began = Date.now();
@@ -43,7 +44,7 @@ process.once('unhandledRejection', (error) => {
   void stop().finally(() => process.exit(1));
 });
 try {
-  const result = await run(bed, { seconds, seed, log });
+  const result = await run(bed, { seconds, settle: settle === 'yes', seed, log });
   await bed.stopPrograms();
   log('programs are stopped; checking what they left');
   process.exitCode = report(result, independently(bed, result.claims, result.damaged)) ? 0 : 1;

@@ -1,17 +1,23 @@
 // Prints what a run of faults gave, beside what is aimed at, and writes bench/results/faults.json.
 import { median, table, writeResults, type Row } from '../../bench/results.js';
 import type { Checked } from './checker/check.js';
+import type { IdleCost } from './idle.js';
 import type { Run } from './run.js';
 
 const AIM = { leaderMs: 2_000, quorumMs: 2_000, operatorMs: 5_000, idlePercent: 5, memoryMiB: 600 };
 
 const row = (metric: string, unit: string, ours: number, aim: number | null = null): Row => ({ metric, unit, ours, peer: aim, peerName: aim === null ? '' : 'aimed at, at most', better: 'lower' });
 
+function idleRows(when: string, costs: IdleCost[]): Row[] {
+  return Object.entries({ '4 validators': costs[0]!, 'all ten programs': costs.at(-1)! }).flatMap(([what, { percent, memoryMiB }]) => [
+    row(`idle, ${when}, ${what}`, '% of a core', percent, AIM.idlePercent),
+    row(`idle, ${when}, ${what}, memory`, 'MiB', memoryMiB, AIM.memoryMiB),
+  ]);
+}
+
 function rows(run: Run, { lost, heights }: Checked): Row[] {
   const { recovery, idle, answers } = run;
   const refused = Object.values(answers).reduce((sum, one) => sum + one.refused, 0);
-  const [validators] = idle;
-  const whole = idle.at(-1)!;
   return [
     row('faults injected', 'faults', run.injected.reduce((sum, { count }) => sum + count, 0)),
     row('longest without a block, at most f faulty', 'ms', run.longestPauseMs),
@@ -25,10 +31,7 @@ function rows(run: Run, { lost, heights }: Checked): Row[] {
     row('operator leader killed to next pod bound, worst', 'ms', Math.max(...recovery.operatorMs), AIM.operatorMs),
     row('webhook replica killed: answers lost beyond in-flight', 'answers', recovery.webhooks.reduce((sum, one) => sum + one.lost, 0), 0),
     row('webhook replica killed: in-flight answers lost', 'answers', recovery.webhooks.reduce((sum, one) => sum + one.inFlight, 0)),
-    row('idle, 4 validators', '% of a core', validators!.percent, AIM.idlePercent),
-    row('idle, 4 validators, memory', 'MiB', validators!.memoryMiB, AIM.memoryMiB),
-    row('idle, all ten programs', '% of a core', whole.percent, AIM.idlePercent),
-    row('idle, all ten programs, memory', 'MiB', whole.memoryMiB, AIM.memoryMiB),
+    ...Object.entries(idle).flatMap(([when, costs]) => (costs.length > 0 ? idleRows(when, costs) : [])),
     row('start to first certified block', 'ms', run.firstBlockMs, 60_000),
     row('start to everything ready', 'ms', run.readyMs),
   ];

@@ -6,7 +6,7 @@ import type { Bed } from './bed.js';
 import { BlockWatch } from './blockWatch.js';
 import type { Claims } from './checker/claims.js';
 import type { FaultContext } from './fault.js';
-import { measureIdle, type IdleCost } from './idle.js';
+import { measureNew, measureSettled, type IdleCost } from './idle.js';
 import { faults, inRandomOrder } from './kinds/all.js';
 import { Load, type Answers } from './load.js';
 import { leaderKilled, operatorKilled, partitionHealed, quorumBack, webhookKilled, type WebhookKill } from './recovery.js';
@@ -25,7 +25,8 @@ interface Injected {
 export interface Run {
   firstBlockMs: number;
   readyMs: number;
-  idle: IdleCost[];
+  /** `settled` is empty where it was left out. */
+  idle: Record<'first minute' | 'settled', IdleCost[]>;
   injected: Injected[];
   skipped: { kind: string; why: string }[];
   /** With at most f validators faulty. */
@@ -40,6 +41,8 @@ export interface Run {
   damaged: number[];
 }
 export interface RunOptions {
+  /** Whether the idle cost is also measured after work and rest. */
+  settle: boolean;
   seconds: number;
   /** 32 bits. */
   seed: number;
@@ -84,6 +87,16 @@ async function repeatedly<T>(times: number, what: string, log: (text: string) =>
   return results;
 }
 
+async function measureIdle(bed: Bed, readyAt: number, { settle, log }: RunOptions): Promise<Run['idle']> {
+  const told = (when: string, costs: IdleCost[]): IdleCost[] => {
+    for (const { what, percent, memoryMiB } of costs) log(`idle, ${when}, ${what}: ${percent.toFixed(2)} % of a core, ${Math.round(memoryMiB)} MiB`);
+    return costs;
+  };
+  const first = told('first minute', await measureNew(bed));
+  if (settle) log('work, rest, and the idle cost once more: a quarter of an hour, which SETTLE=no leaves out');
+  return { 'first minute': first, settled: settle ? told('settled', await measureSettled(bed, readyAt)) : [] };
+}
+
 /** The bed is left with its load stopped, everything running. */
 export async function run(bed: Bed, options: RunOptions): Promise<Run> {
   const { log, seed } = options;
@@ -94,8 +107,7 @@ export async function run(bed: Bed, options: RunOptions): Promise<Run> {
   const readyMs = performance.now() - began;
   log(`everything is ready after ${(readyMs / 1_000).toFixed(1)} s`);
   await layFoundations(bed);
-  const idle = await measureIdle(bed);
-  for (const { what, percent, memoryMiB } of idle) log(`idle, ${what}: ${percent.toFixed(2)} % of a core, ${Math.round(memoryMiB)} MiB`);
+  const idle = await measureIdle(bed, began + readyMs, options);
 
   const watch = new BlockWatch(bed.layout.endpoints);
   const load = new Load(bed);
