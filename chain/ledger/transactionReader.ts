@@ -52,6 +52,11 @@ export class TransactionReader {
     return known === undefined || known instanceof LedgerError ? leafHashOfText(raw) : known.leaf;
   }
 
+  /** Gives the memory back. */
+  forget(): void {
+    this.#known.clear();
+  }
+
   /** One signature over a batch is checked once for all that are in it. */
   #verify({ id, transaction }: ReadTransaction): boolean {
     const message = signedMessage(transaction, id);

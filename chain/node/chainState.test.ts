@@ -38,6 +38,20 @@ describe('ChainState', () => {
     await other.store.close();
   });
 
+  it('keeps what it has read of transactions until a block is empty', async () => {
+    const chain = await grown(temporaryDirectory(), []);
+    const raw = testReport(network, 'a');
+    const read = chain.reader.read(raw);
+    const kept: boolean[] = [];
+    for (const transactions of [[raw], []]) {
+      const executed = chain.build(transactions, chain.header.timestamp + 5, 1);
+      await chain.commit(executed, testCertificate(network, chain.height + 1, executed.digest));
+      kept.push(chain.reader.read(raw) === read);
+    }
+    expect(kept).toEqual([true, false]);
+    await chain.store.close();
+  });
+
   it('opens again whatever texts became names in its records', async () => {
     const directory = temporaryDirectory();
     const chain = await ChainState.open(directory, network.genesis);

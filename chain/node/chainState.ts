@@ -159,6 +159,8 @@ export class ChainState {
     this.#head = this.#next;
     this.state.changed(changes);
     this.#next = undefined;
+    // Nothing has come for a block's time: what was read before is executed, and would stay until as much has come again.
+    if (block.transactions.length === 0) this.reader.forget();
     if (execution.changes.some(([key]) => key === stateKeys.validatorSets)) this.#sets = setRecords(this.store);
     this.#mustSupportNext();
   }

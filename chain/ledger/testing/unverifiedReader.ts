@@ -17,7 +17,7 @@ export class UnverifiedReader extends TransactionReader {
     return read;
   }
 
-  forget(): void {
+  override forget(): void {
     this.#known = new Map();
   }
 }
