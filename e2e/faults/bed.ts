@@ -3,6 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { homeFiles, type Address, type NodeFile } from '../../chain/node/config.js';
+import { validatorEnvironment } from '../../chain/node/testing/config.js';
 import type { Genesis } from '../../chain/types.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
 import { kubeApiFromFile } from '../../kube/kubeApiFromFile.js';
@@ -210,7 +211,7 @@ export class Bed {
 
   #validator(index: number): Program {
     const name = validatorName(index);
-    return { name, log: this.layout.logFile(name), arguments: [this.layout.program('cli/bpci.js'), 'start', '--home', this.home(index)], launcher: this.network?.launcher(index) ?? [] };
+    return { name, log: this.layout.logFile(name), arguments: [this.layout.program('cli/bpci.js'), 'start', '--home', this.home(index)], launcher: this.network?.launcher(index) ?? [], environment: validatorEnvironment() };
   }
 
   #programs(): Program[] {

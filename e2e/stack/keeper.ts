@@ -16,6 +16,8 @@ export interface Program {
   log: string;
   /** A command that becomes node, such as nsenter. */
   launcher?: string[];
+  /** In place of this process's. */
+  environment?: NodeJS.ProcessEnv;
 }
 
 /** A program that ended without being told to. */
@@ -106,7 +108,7 @@ export class Keeper {
     const log = openSync(program.log, 'a');
     const own = [...(program.launcher ?? []), process.execPath, ...program.arguments];
     const [command, ...rest] = existsSync(SETPRIV) ? [SETPRIV, '--pdeathsig', 'KILL', ...own] : own;
-    const child = spawn(command!, rest, { stdio: ['ignore', log, log], env: { ...process.env, ...environment } });
+    const child = spawn(command!, rest, { stdio: ['ignore', log, log], env: { ...(program.environment ?? process.env), ...environment } });
     closeSync(log);
     const began = Date.now();
     Object.assign(kept, { child, told: false });
