@@ -1,4 +1,4 @@
-// The body of an HTTP answer as text. By events: an async iterator takes longer to set up than a short answer takes to read.
+// The body of an HTTP answer as text. By events: an async iterator would have to be set up for each short answer.
 import type { Readable } from 'node:stream';
 
 /** Rejects with what the stream fails of, and with `tooLong()` after more than `longest` bytes, which ends it. */

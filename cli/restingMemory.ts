@@ -5,6 +5,6 @@ import { setFlagsFromString } from 'node:v8';
 const REST_MS = 600_000;
 
 setFlagsFromString(`--gc-memory-reducer-start-delay-ms=${REST_MS}`);
-// At rest, waking other threads for a young generation's collection costs more than all of it (docs/faults.md).
+// On one thread, the young generation's collections save a validator at rest some 7 % of its processor time (docs/faults.md).
 setFlagsFromString('--no-parallel-scavenge');
 setFlagsFromString('--no-concurrent-array-buffer-sweeping');
