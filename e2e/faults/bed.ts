@@ -1,4 +1,4 @@
-// What faults are put into: a control plane, four validators on hosts of their own, two operators, two webhook replicas behind one address, an agent and a traffic light.
+// What faults are put into: a control plane, four validators on hosts of their own, two relays, two operators, two webhook replicas behind one address, an agent and a traffic light.
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -21,19 +21,22 @@ import { layoutOf, type Layout } from '../stack/layout.js';
 import { clusterPrograms } from '../stack/programs.js';
 import { applyResources, writeKubeconfigs } from '../stack/stack.js';
 import { waitFor } from '../stack/waitFor.js';
+import { Balancer } from './balancer.js';
 import type { Network } from './network.js';
-import { Relay } from './relay.js';
 import { SmallDisk } from './smallDisk.js';
 
 export const VALIDATORS = 4;
 const CHAIN_ID = 'faults';
 const PORT_OFFSET = 7_000;
 const REPLICA_PORTS = 21_600 + PORT_OFFSET;
+/** Of the first relay. */
+const RELAY_PORTS = { api: REPLICA_PORTS + 31, metrics: REPLICA_PORTS + 41 };
 const DAY_MS = 86_400_000;
 /** Its data is on a small disk of its own. */
 export const ON_SMALL_DISK = VALIDATORS - 1;
 
 export const validatorName = (index: number) => `validator-${index}`;
+export const RELAYS = ['relay-a', 'relay-b'];
 export const OPERATORS = ['operator-a', 'operator-b'];
 export const WEBHOOKS = ['webhooks-a', 'webhooks-b'];
 
@@ -53,7 +56,7 @@ export class Bed {
   readonly keeper = new Keeper();
   readonly disk: SmallDisk;
   readonly #provider: LocalProvider;
-  #service: Relay | undefined;
+  #service: Balancer | undefined;
   #cluster: Cluster | undefined;
   #authority: PemPair | undefined;
   #keepState = false;
@@ -95,7 +98,9 @@ export class Bed {
     for (let index = 0; index < VALIDATORS; index++) this.#moveToHost(index);
     for (let index = 0; index < VALIDATORS; index++) this.keeper.start(this.#validator(index));
     await waitFor('a certified block at every validator', async () => (await this.heights()).every((height) => height >= 1), { timeoutMs: 90_000, everyMs: 20 });
-    return performance.now() - began;
+    const firstBlockMs = performance.now() - began;
+    for (const index of RELAYS.keys()) this.keeper.start(this.#relay(index));
+    return firstBlockMs;
   }
 
   async startCluster(): Promise<void> {
@@ -106,7 +111,7 @@ export class Bed {
     await applyResources(this.layout, this.kubectl);
     await writeKubeconfigs(this.layout, kubeconfig, this.kubectl);
     await this.certify(new Date());
-    this.#service = await Relay.listen(this.layout.ports.webhooks, [REPLICA_PORTS + 1, REPLICA_PORTS + 2]);
+    this.#service = await Balancer.listen(this.layout.ports.webhooks, [REPLICA_PORTS + 1, REPLICA_PORTS + 2]);
     for (const program of this.#programs()) this.keeper.start(program);
     await this.ready();
   }
@@ -154,6 +159,7 @@ export class Bed {
         return status.peersConnected === VALIDATORS - 1 && status.height > 0 && Math.max(...heights) - status.height <= 3;
       }, { timeoutMs, everyMs: 50 });
     }
+    for (const [index, name] of RELAYS.entries()) await waitFor(`${name} to be ready`, ready(RELAY_PORTS.metrics + index), { timeoutMs });
     for (const index of [1, 2]) await waitFor(`webhook replica ${index} to be ready`, ready(REPLICA_PORTS + 10 + index), { timeoutMs });
     // The one that waits for the lease is ready too.
     for (const index of [1, 2]) await waitFor(`operator ${index} to be ready`, ready(REPLICA_PORTS + 20 + index), { timeoutMs });
@@ -164,11 +170,11 @@ export class Bed {
     return REPLICA_PORTS + 21 + OPERATORS.indexOf(operator);
   }
 
-  /** Every port that is open to others: validators' API, metrics and links, webhooks, health, traffic light. */
+  /** Every port that is open to others: validators' API, metrics and links, a relay's, webhooks, health, traffic light. */
   openPorts(): Address[] {
     const { ports } = this.layout;
     const validators = this.layout.endpoints.flatMap((endpoint, i) => [Number(new URL(endpoint).port), ports.metrics + i, ports.peers + i].map((port) => ({ host: this.#hostOf(i), port })));
-    const others = [ports.webhooks, REPLICA_PORTS + 1, REPLICA_PORTS + 2, REPLICA_PORTS + 11, REPLICA_PORTS + 21, ports.trafficLight];
+    const others = [RELAY_PORTS.api, RELAY_PORTS.metrics, ports.webhooks, REPLICA_PORTS + 1, REPLICA_PORTS + 2, REPLICA_PORTS + 11, REPLICA_PORTS + 21, ports.trafficLight];
     return [...validators, ...others.map((port) => ({ host: '127.0.0.1', port }))];
   }
 
@@ -212,6 +218,13 @@ export class Bed {
   #validator(index: number): Program {
     const name = validatorName(index);
     return { name, log: this.layout.logFile(name), arguments: [this.layout.program('cli/bpci.js'), 'start', '--home', this.home(index)], launcher: this.network?.launcher(index) ?? [], environment: validatorEnvironment() };
+  }
+
+  #relay(index: number): Program {
+    const name = RELAYS[index]!;
+    const flags = { '--genesis': this.layout.genesis, '--data-dir': path.join(this.stateDir, name), '--name': name, '--api-port': String(RELAY_PORTS.api + index), '--metrics-port': String(RELAY_PORTS.metrics + index) };
+    const command = [this.layout.program('cli/bpci.js'), 'relay', ...this.layout.endpoints.flatMap((endpoint) => ['--from', endpoint])];
+    return { name, log: this.layout.logFile(name), arguments: withFlags(command, flags) };
   }
 
   #programs(): Program[] {

@@ -1,7 +1,7 @@
 // What the mainnet costs while nobody asks it anything: processor time and memory, from /proc.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { processorSeconds, proportionalMiB } from '../../bench/processFigures.js';
-import { OPERATORS, VALIDATORS, validatorName, WEBHOOKS, type Bed } from './bed.js';
+import { OPERATORS, RELAYS, VALIDATORS, validatorName, WEBHOOKS, type Bed } from './bed.js';
 import { Load } from './load.js';
 
 const MINUTE_MS = 60_000;
@@ -43,11 +43,12 @@ async function measure(bed: Bed, ms: number): Promise<IdleCost[]> {
   const validators = Array.from({ length: VALIDATORS }, (_, i) => validatorName(i));
   const groups: [what: string, programs: string[]][] = [
     ['the 4 validators', validators],
+    ['each relay', RELAYS],
     ['each operator', OPERATORS],
     ['each webhook replica', WEBHOOKS],
     ['node agent', ['node-agent']],
     ['traffic light', ['traffic-light']],
-    ['all: 4 validators, 2 operators, 2 webhooks, agent, traffic light', [...validators, ...OPERATORS, ...WEBHOOKS, 'node-agent', 'traffic-light']],
+    ['all: 4 validators, 2 relays, 2 operators, 2 webhooks, agent, traffic light', [...validators, ...RELAYS, ...OPERATORS, ...WEBHOOKS, 'node-agent', 'traffic-light']],
   ];
   const sum = (programs: string[], of: (pid: number) => number) => programs.reduce((all, name) => all + of(bed.keeper.pid(name)!), 0);
   const used = () => groups.map(([, programs]) => sum(programs, processorSeconds));

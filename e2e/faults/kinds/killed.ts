@@ -1,5 +1,5 @@
 // kill -9 of every program in turn; a kubelet (here the keeper, or the cluster's provider) starts it again.
-import { VALIDATORS, WEBHOOKS, validatorName } from '../bed.js';
+import { RELAYS, VALIDATORS, WEBHOOKS, validatorName } from '../bed.js';
 import type { Fault, FaultContext } from '../fault.js';
 import { leadingOperator } from '../leadingOperator.js';
 
@@ -24,6 +24,7 @@ const controlPlane = (program: 'etcd' | 'kube-apiserver'): Fault => ({
 
 export const killed: Fault[] = [
   ...Array.from({ length: VALIDATORS }, (_, i) => kept(`validator ${i} killed`, () => validatorName(i))),
+  kept('relay killed', ({ random }) => RELAYS[random(RELAYS.length)]!),
   kept('operator leader killed', ({ bed }) => leadingOperator(bed)),
   kept('webhook replica killed', ({ random }) => WEBHOOKS[random(WEBHOOKS.length)]!),
   kept('node agent killed', () => 'node-agent'),

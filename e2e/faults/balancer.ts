@@ -1,4 +1,4 @@
-// A TCP relay that stands for a Service: passes each connection on to one of its targets.
+// A TCP balancer that stands for a Service: passes each connection on to one of its targets.
 import { connect, createServer, type Server, type Socket } from 'node:net';
 
 interface Pair {
@@ -6,7 +6,7 @@ interface Pair {
   target: Socket;
 }
 
-export class Relay {
+export class Balancer {
   readonly #pairs = new Set<Pair>();
   #turn = 0;
 
@@ -18,13 +18,13 @@ export class Relay {
   }
 
   /** Connections to `port` go to the targets in turn; to the next one where one refuses. */
-  static async listen(port: number, targets: readonly number[]): Promise<Relay> {
+  static async listen(port: number, targets: readonly number[]): Promise<Balancer> {
     const server = createServer({ allowHalfOpen: false });
     await new Promise<void>((resolve, reject) => {
       server.once('error', reject);
       server.listen(port, '127.0.0.1', () => resolve());
     });
-    return new Relay(server, targets);
+    return new Balancer(server, targets);
   }
 
   async close(): Promise<void> {

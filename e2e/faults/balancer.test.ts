@@ -1,12 +1,12 @@
-// The relay passes bytes on, to the next target where one is gone.
+// The balancer passes bytes on, to the next target where one is gone.
 import { once } from 'node:events';
 import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { freePort } from '../cluster/local/freePorts.js';
-import { Relay } from './relay.js';
+import { Balancer } from './balancer.js';
 
 let echo: Server;
-let relay: Relay;
+let balancer: Balancer;
 let port: number;
 const sockets: Socket[] = [];
 
@@ -27,14 +27,14 @@ beforeEach(async () => {
   echo = createServer((socket) => socket.on('error', () => undefined).pipe(socket)).listen(0, '127.0.0.1');
   await once(echo, 'listening');
   port = await freePort();
-  relay = await Relay.listen(port, [await freePort(), (echo.address() as AddressInfo).port]);
+  balancer = await Balancer.listen(port, [await freePort(), (echo.address() as AddressInfo).port]);
 });
 afterEach(async () => {
   for (const socket of sockets.splice(0)) socket.destroy();
-  await relay.close();
+  await balancer.close();
   await new Promise((resolve) => echo.close(resolve));
 });
 
-describe('the relay', () => {
+describe('the balancer', () => {
   it('reaches the next target where one refuses', async () => expect([await said(await reach(), 'one'), await said(await reach(), 'two')]).toEqual(['one', 'two']));
 });
