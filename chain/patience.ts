@@ -10,10 +10,10 @@ const PATIENT: ReadonlySet<TransactionType> = new Set<TransactionType>(['admissi
 export const PATIENCE_MS = { gather: 100, apart: 500, verdict: 40 } as const;
 
 /** What validators report of themselves and one another: it makes no block, the next one takes it along, an empty one's interval later at most. */
-const UNHURRIED: ReadonlySet<TransactionType> = new Set<TransactionType>(['node.heartbeat', 'participation.report']);
-export const isUnhurried = (type: TransactionType): boolean => UNHURRIED.has(type);
-/** The same by the text of its receipt. */
-export const isOfUnhurried = (statement: string): boolean => [...UNHURRIED].some((type) => statement.includes(`"operationType":"${type}"`));
+export const UNHURRIED: readonly TransactionType[] = ['node.heartbeat', 'participation.report'];
+export const isUnhurried = (type: TransactionType): boolean => UNHURRIED.includes(type);
+/** All that a cluster at rest sends. A beat of nodes makes a block, for its agent looks at the result. */
+export const ROUTINE: readonly TransactionType[] = [...UNHURRIED, 'node.beat'];
 
 /** That a pod runs is told after the fact; that it has ended frees what others wait for. */
 export function isPatient(type: TransactionType, payload: Payloads[TransactionType]): boolean {

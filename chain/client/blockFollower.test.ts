@@ -10,8 +10,9 @@ import { UnknownSetError } from './knownSets.js';
 import { PendingResults } from './pendingResults.js';
 import type { FakeValidator } from './testing/fakeValidator.js';
 import { FakeNetwork } from './testing/network.js';
+import { reconcileReport } from './testing/reconcileReport.js';
 import { strangersChain } from './testing/strangers.js';
-import { DEFAULT_TIMING, LONG_RUNNING } from './timing.js';
+import { DEFAULT_TIMING, LONG_RUNNING, type Timing } from './timing.js';
 
 let network: FakeNetwork;
 beforeEach(async () => {
@@ -41,61 +42,68 @@ describe('blocks', () => {
     expect([live.heights.at(-1), past.heights.at(-1)]).toEqual([10, 10]);
   });
 
-  describe('that are empty are checked together by a client that runs for long', () => {
-    const patient = { timing: { ...LONG_RUNNING, watchMs: 600_000, quietMs: 600_000 } };
+  describe('that nobody waits for may be held back from a client that runs for long', () => {
     const commit = (...operations: string[]) => network.chain.commit({}, operations);
+    /** The validator that is followed holds what is committed, until `release` commits a block. */
+    async function holding(timing: Partial<Timing>) {
+      const client = await network.startedClient({ timing: { ...LONG_RUNNING, ...timing } });
+      await expect.poll(() => network.validators.filter(isFollowed)).toHaveLength(1);
+      const followed = network.validators.find(isFollowed)!;
+      followed.frozenAt = network.chain.height;
+      const release = (...operations: string[]) => {
+        followed.frozenAt = undefined;
+        commit(...operations);
+      };
+      return { client, followed, release, ...collect(client) };
+    }
+    const asked = (path: string) => network.validators.flatMap(({ requests }) => requests).filter((request) => request.includes(path)).length;
 
-    it('by the last one’s certificate, in order, and with the next one that has anything in it', async () => {
-      const client = await network.startedClient(patient);
-      const { heights } = collect(client);
+    it('and are checked by the last one’s certificate; a block with anything else in it by its own', async () => {
+      const { followed, release, heights } = await holding({ watchMs: 600_000 });
+      expect(followed.prefer).toBe('hold=5');
       const certified = vi.spyOn(HeaderChain.prototype, 'certify');
-      for (let i = 0; i < 3; i++) commit();
-      await expect.poll(() => heights).toEqual([2, 3, 4]);
+      onTestFinished(() => certified.mockRestore());
       commit();
-      commit(network.chain.transaction('node.report', { i: 1 }));
+      commit(network.chain.transaction('participation.report'), network.chain.transaction('node.heartbeat'));
+      commit(network.chain.transaction('node.heartbeat'), network.chain.transaction('node.report'));
+      commit();
+      release();
       await expect.poll(() => heights).toEqual([2, 3, 4, 5, 6]);
       expect(certified.mock.calls.map(([{ header }]) => header.height)).toEqual([4, 6]);
     });
 
-    it('as are those in which validators only report of themselves', async () => {
-      const client = await network.startedClient(patient);
-      const { heights } = collect(client);
-      const certified = vi.spyOn(HeaderChain.prototype, 'certify').mockClear();
-      commit(network.chain.transaction('participation.report'), network.chain.transaction('node.heartbeat'));
-      commit(network.chain.transaction('node.heartbeat'), network.chain.transaction('node.report'));
+    it('which is not held against who was asked to', async () => {
+      const { followed, release, heights } = await holding({ holdMs: 600_000, watchMs: 1, behindMs: 1 });
+      const before = asked('/v1/headers');
+      commit();
+      await expect.poll(() => asked('/v1/headers') - before, { timeout: 20_000 }).toBeGreaterThan(6);
+      release();
       await expect.poll(() => heights).toEqual([2, 3]);
-      expect(certified.mock.calls.map(([{ header }]) => header.height)).toEqual([3]);
-    });
-
-    it('without waiting for more when a result is waited for, or none comes', async () => {
-      const client = await network.startedClient({ timing: { ...patient.timing, watchMs: 20, quietMs: 100 } });
-      commit();
-      await expect.poll(() => client.head().height).toBe(2);
-    });
-
-    it('and those that wait for it are not held against who sent them', async () => {
-      const client = await network.startedClient({ timing: { ...LONG_RUNNING, watchMs: 1_000, behindMs: 500 } });
-      await expect.poll(() => network.validators.filter(isFollowed)).toHaveLength(1);
-      const followed = network.validators.find(isFollowed)!;
-      followed.frozenAt = network.chain.height;
-      for (const other of network.validators.filter((one) => one !== followed))
-        other.tamper = (answer, where) => {
-          if (where !== '/v1/headers' || followed.frozenAt === undefined) return answer;
-          followed.frozenAt = undefined;
-          commit();
-          return answer;
-        };
-      commit();
-      await expect.poll(() => client.head().height, { timeout: 5_000 }).toBe(3);
       expect(network.validators.filter(isFollowed)).toEqual([followed]);
     });
 
-    it('so that one that is made up is found out, and the true ones are taken from another', async () => {
-      const client = await network.startedClient({ timing: { ...LONG_RUNNING, watchMs: 20, quietMs: 100 } });
-      await expect.poll(() => network.validators.filter(isFollowed)).toHaveLength(1);
-      network.validators.find(isFollowed)!.tamper = (answer, where) => (where === '/v1/events' ? { ...(answer as FinalisedBlock), certificate: network.chain.blocks[0]!.certificate } : answer);
+    it('but for no longer than was asked', async () => {
+      const { heights } = await holding({ holdMs: 100, quietMs: 100 });
       commit();
-      await expect.poll(() => client.head(), { timeout: 4_000 }).toEqual(network.chain.blocks[1]!.header);
+      await expect.poll(() => heights, { timeout: 4_000 }).toEqual([2]);
+    });
+
+    it('and not while a result is waited for', async () => {
+      const { client, heights } = await holding({ holdMs: 600_000 });
+      await client.submit('reconcile.report', reconcileReport);
+      commit();
+      await expect.poll(() => heights[0], { timeout: 4_000 }).toBe(2);
+    });
+
+    it('one that is made up among them is found out, and the true ones are taken from another', async () => {
+      const { client, followed, release } = await holding({ watchMs: 600_000 });
+      const madeUp = (block: FinalisedBlock) => (block.header.height === 2 ? { ...block, header: { ...block.header, proposer: block.header.proposer + 1 } } : block);
+      followed.tamper = (answer, where) => (where === '/v1/events' ? madeUp(answer as FinalisedBlock) : answer);
+      const seen: FinalisedBlock[] = [];
+      client.onBlock((block) => seen.push(block));
+      commit();
+      release();
+      await expect.poll(() => seen, { timeout: 4_000 }).toEqual(network.chain.blocks.slice(1));
     });
   });
 

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { MerkleFrontier } from '../../receipts/merkle/merkleFrontier.js';
 import type { BlockHeader } from '../../receipts/types.js';
-import { isOfUnhurried } from '../patience.js';
+import { mayBeHeld } from '../holding.js';
 import type { FinalisedBlock } from '../types.js';
 import { certifiedHeaders, finalisedBlock, statusAnswer } from './answers.js';
 import type { Validators } from './askValidators.js';
@@ -38,8 +38,6 @@ export class BlockFollower {
   #current: { endpoint: Endpoint; abort: AbortController } | undefined;
   #running: Promise<void> = Promise.resolve();
   #watch: NodeJS.Timeout | undefined;
-  /** Of the present stream: blocks after the head that concern nobody here, and wait to be checked with the next one. */
-  #held: FinalisedBlock[] = [];
   #blockAt = performance.now();
   #askedAt = performance.now();
   /** The next look is more than `watchMs` away: nothing can give cause for one before. */
@@ -81,9 +79,8 @@ export class BlockFollower {
       const endpoint = sources.next(Date.now());
       const abort = new AbortController();
       this.#current = { endpoint, abort };
-      this.#held = [];
       try {
-        await followEvents(endpoint, { from: before + 1, timing, abort, onBlock: (data) => this.#take(data) });
+        await followEvents(endpoint, { from: before + 1, timing, hold: { ms: timing.holdMs, beats: false }, abort, onBlocks: (data) => this.#take(data) });
       } catch (error) {
         if (this.#stopped.signal.aborted) return;
         logger.info('leaving an event stream', {
@@ -102,19 +99,22 @@ export class BlockFollower {
     }
   }
 
-  /** A block that was seen before is passed over; a gap or anything that does not verify ends the stream. */
-  #take(data: string): void {
-    const block = finalisedBlock(parseAnswer(data), 'block');
-    if (block.header.height <= this.#newest.height) return;
-    this.#blockAt = performance.now();
-    this.#held.push(block);
-    if (!block.statements.every(isOfUnhurried) || this.#held.length >= this.options.timing.emptyTogether || this.options.waitedMs() !== undefined) this.#takeHeld();
+  /** Blocks that were seen before are passed over; a gap or anything that does not verify ends the stream. */
+  #take(data: string[]): void {
+    let together: FinalisedBlock[] = [];
+    for (const text of data) {
+      const block = finalisedBlock(parseAnswer(text), 'block');
+      if (block.header.height <= (together.at(-1)?.header ?? this.chain.head).height) continue;
+      together.push(block);
+      if (mayBeHeld(block)) continue;
+      this.#extendBy(together);
+      together = [];
+    }
+    if (together.length > 0) this.#extendBy(together);
   }
 
-  /** One certificate covers the blocks before it by their hashes. */
-  #takeHeld(): void {
-    const blocks = this.#held;
-    this.#held = [];
+  /** The last one's certificate covers the blocks before it by their hashes. */
+  #extendBy(blocks: FinalisedBlock[]): void {
     let { frontier } = this;
     const results = blocks.map((block) => {
       const body = verifyBody(block, frontier);
@@ -123,12 +123,8 @@ export class BlockFollower {
     });
     this.chain.extendBy(blocks);
     this.frontier = frontier;
+    this.#blockAt = performance.now();
     blocks.forEach((block, index) => this.options.onBlock(block, results[index]!));
-  }
-
-  /** Of what came; it need not be checked yet. */
-  get #newest(): BlockHeader {
-    return this.#held.at(-1)?.header ?? this.chain.head;
   }
 
   #watchAfter(ms: number): void {
@@ -138,47 +134,37 @@ export class BlockFollower {
   }
 
   #lookIfCause(): void {
-    const { timing, waitedMs } = this.options;
-    const [now, waited] = [performance.now(), waitedMs()];
+    const { watchMs, behindMs, holdMs } = this.options.timing;
+    const quietMs = this.options.timing.quietMs + holdMs;
+    const [now, waited] = [performance.now(), this.options.waitedMs()];
     const silentMs = now - this.#blockAt;
-    const untilQuiet = waited === undefined ? Math.min(timing.quietMs - silentMs, LOOK_ANYWAY_EVERY.old * timing.watchMs) : 0;
-    this.#watchAfter(Math.max(timing.watchMs, Math.ceil(untilQuiet)));
-    if (!causeToLook({ waiting: (waited ?? 0) > timing.behindMs, silentMs, ageMs: Date.now() - this.#newest.timestamp, unaskedMs: now - this.#askedAt }, timing)) return;
+    const untilQuiet = waited === undefined ? Math.min(quietMs - silentMs, LOOK_ANYWAY_EVERY.old * watchMs) : 0;
+    this.#watchAfter(Math.max(watchMs, Math.ceil(untilQuiet)));
+    const waiting = (waited ?? 0) > behindMs;
+    if (!causeToLook({ waiting, silentMs, ageMs: Date.now() - this.chain.head.timestamp, unaskedMs: now - this.#askedAt }, { quietMs, watchMs })) return;
     this.#askedAt = now;
-    void this.#lookAround();
+    void this.#lookAround(waiting || silentMs >= quietMs ? 0 : holdMs);
   }
 
-  /** A followed validator that keeps blocks back is found out by what the others prove. */
-  async #lookAround(): Promise<void> {
-    const { timing } = this.options;
+  /** A followed validator that keeps blocks back is found out by what the others prove. `heldMs`: blocks that are less than so much later than the head it may have been asked to hold. */
+  async #lookAround(heldMs: number): Promise<void> {
     const followed = this.#current;
-    if (!followed || !this.#checkHeld(followed.abort)) return;
+    if (!followed) return;
     const others = this.validators.pool.endpoints.filter((endpoint) => endpoint !== followed.endpoint);
-    const heights = await Promise.all(others.map((endpoint) => this.#provedHeight(endpoint).catch(() => 0)));
-    const proved = Math.max(0, ...heights);
+    const headers = await Promise.all(others.map((endpoint) => this.#provedHeader(endpoint).catch(() => undefined)));
+    const proved = Math.max(0, ...headers.map((header) => (header && header.timestamp >= this.chain.head.timestamp + heldMs ? header.height : 0)));
     if (proved <= this.chain.head.height) return;
-    await sleep(timing.behindMs);
-    if (this.#current !== followed || !this.#checkHeld(followed.abort) || this.chain.head.height >= proved) return;
+    await sleep(this.options.timing.behindMs);
+    if (this.#current !== followed || this.chain.head.height >= proved) return;
     followed.endpoint.lied(Date.now());
     followed.abort.abort(`it is at block ${this.chain.head.height} while block ${proved} is final`);
   }
 
-  /** False when it ends the stream, as a block that does not verify does when it comes. */
-  #checkHeld(stream: AbortController): boolean {
-    try {
-      this.#takeHeld();
-      return true;
-    } catch (error) {
-      stream.abort(error);
-      return false;
-    }
-  }
-
-  /** The height a validator claims, once it has shown the certified header; 0 when it is not above the head. */
-  async #provedHeight(endpoint: Endpoint): Promise<number> {
+  /** The certified header of the height that a validator claims; undefined when it is not above the head. */
+  async #provedHeader(endpoint: Endpoint): Promise<BlockHeader | undefined> {
     const { requestMs: timeoutMs } = this.options.timing;
     const { height } = await this.validators.askOne(endpoint, { path: '/v1/status', timeoutMs, read: (body) => statusAnswer(body, 'status') });
-    if (height <= this.chain.head.height) return 0;
+    if (height <= this.chain.head.height) return undefined;
     return this.validators.askOne(endpoint, {
       path: `/v1/headers?from=${height}&limit=1`,
       timeoutMs,
@@ -186,7 +172,7 @@ export class BlockFollower {
         const shown = certifiedHeaders(body, 'headers')[0];
         if (shown?.header.height !== height) throw unverified(`it claims height ${height} and does not show the header`);
         this.chain.prove(shown);
-        return height;
+        return shown.header;
       },
     });
   }

@@ -1,4 +1,5 @@
 // Reads one validator's stream of final blocks until it ends, falls silent or is left.
+import { preferHold, type Hold } from '../holding.js';
 import { ChainError } from './chainError.js';
 import type { Endpoint } from './endpointPool.js';
 import { SseParser } from './sseParser.js';
@@ -11,30 +12,33 @@ export interface EventStreamOptions {
   /** Height of the first block. */
   from: number;
   timing: Pick<Timing, 'requestMs' | 'idleMs'>;
+  hold: Hold;
   /** Leaves the stream; a reason that is a text is the error's, one that is a ChainError is thrown. */
   abort: AbortController;
-  /** The block as text; the next one is read when this resolves. */
-  onBlock: (data: string) => void | Promise<void>;
+  /** The blocks that came together, as text; more are read when this resolves. */
+  onBlocks: (data: string[]) => void | Promise<void>;
 }
 
 /** A validator that ends, or a network that does, tells no lies. */
 const isBroken = (error: unknown): boolean => ['ECONNRESET', 'EPIPE', 'ETIMEDOUT', 'ERR_STREAM_PREMATURE_CLOSE'].includes((error as NodeJS.ErrnoException).code ?? '');
 
-/** Returns only by throwing: TransportError, SseError, or what `onBlock` threw. */
-export async function followEvents(endpoint: Endpoint, { from, timing, abort, onBlock }: EventStreamOptions): Promise<never> {
+/** Returns only by throwing: TransportError, SseError, or what `onBlocks` threw. */
+export async function followEvents(endpoint: Endpoint, { from, timing, hold, abort, onBlocks }: EventStreamOptions): Promise<never> {
   let why = 'the stream was closed';
+  const idleMs = timing.idleMs + hold.ms;
   const idle = setTimeout(() => {
-    why = `nothing was heard for ${timing.idleMs} ms`;
+    why = `nothing was heard for ${idleMs} ms`;
     abort.abort();
-  }, timing.idleMs);
+  }, idleMs);
   abort.signal.addEventListener('abort', () => (why = typeof abort.signal.reason === 'string' ? abort.signal.reason : why));
   try {
-    const response = await endpoint.transport.stream(`/v1/events?from=${from}`, { timeoutMs: timing.requestMs, signal: abort.signal });
+    const response = await endpoint.transport.stream(`/v1/events?from=${from}`, { timeoutMs: timing.requestMs, signal: abort.signal, headers: preferHold(hold) });
     response.setEncoding('utf8');
     const parser = new SseParser(MAX_EVENT_LENGTH);
     for await (const text of response as AsyncIterable<string>) {
       idle.refresh();
-      for (const { event, data } of parser.push(text)) if (event === 'block') await onBlock(data);
+      const blocks = parser.push(text).flatMap(({ event, data }) => (event === 'block' ? [data] : []));
+      if (blocks.length > 0) await onBlocks(blocks);
     }
   } catch (error) {
     if (!abort.signal.aborted && !isBroken(error)) throw error;

@@ -11,8 +11,8 @@ export interface Timing {
   quietMs: number;
   /** How long the followed validator may be behind a block that others have proved. */
   behindMs: number;
-  /** Blocks that are empty, or hold only what validators report of themselves, and whose certificates are checked as one, by the last; what follows the chain for long is so many blocks behind at rest, less one. */
-  emptyTogether: number;
+  /** The followed validator may hold back blocks that nobody waits for (chain/holding.ts); the head is so much older at rest, and `quietMs` and `idleMs` so much longer. */
+  holdMs: number;
   /** Without a byte (heartbeats come where no block did for 5 s) the stream is taken for dead. */
   idleMs: number;
   /** Transactions submitted within this share one request when another is on its way. */
@@ -44,7 +44,7 @@ export const DEFAULT_TIMING: Timing = {
   watchMs: 1_000,
   quietMs: 3_000,
   behindMs: 400,
-  emptyTogether: 1,
+  holdMs: 0,
   idleMs: 12_000,
   batchMs: 1,
   gatherMs: 20,
@@ -59,5 +59,5 @@ export const DEFAULT_TIMING: Timing = {
   policyMs: 300_000,
 };
 
-/** For programs that run for months: checking a certificate is most of what following a chain at rest costs. */
-export const LONG_RUNNING: Partial<Timing> = { emptyTogether: 3 };
+/** For programs that run for months: waking up and checking a certificate is most of what following a chain at rest costs. */
+export const LONG_RUNNING: Partial<Timing> = { holdMs: 5_000 };

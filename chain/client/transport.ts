@@ -25,6 +25,8 @@ export interface Request {
   /** JSON text. */
   body?: string;
   timeoutMs: number;
+  /** Of one without a body. */
+  headers?: Record<string, string>;
   signal?: AbortSignal;
 }
 export interface Answer {
@@ -85,11 +87,11 @@ export class Transport {
   }
 
   /** Opens a stream; anything but 200 is a TransportError. It ends when the signal is aborted. */
-  async stream(path: string, { timeoutMs, signal }: { timeoutMs: number; signal: AbortSignal }): Promise<http.IncomingMessage> {
+  async stream(path: string, { timeoutMs, signal, headers }: Required<Pick<Request, 'timeoutMs' | 'signal' | 'headers'>>): Promise<http.IncomingMessage> {
     const opening = new AbortController();
     const timer = setTimeout(() => opening.abort(), timeoutMs);
     try {
-      const response = await this.#send({ path, timeoutMs, signal: AbortSignal.any([signal, opening.signal]) });
+      const response = await this.#send({ path, timeoutMs, headers, signal: AbortSignal.any([signal, opening.signal]) });
       if (response.statusCode === 200) return response;
       response.destroy();
       throw new TransportError(response.statusCode === GONE ? 'Gone' : 'BadAnswer', `${path} was answered with status ${response.statusCode}`);
@@ -107,7 +109,7 @@ export class Transport {
 
   #send(request: Request, begun?: (sent: http.ClientRequest) => void): Promise<http.IncomingMessage> {
     const { method = 'GET', path, body, signal } = request;
-    const headers = body === undefined ? {} : { 'content-type': 'application/json', 'content-length': Buffer.byteLength(body) };
+    const headers = body === undefined ? request.headers : { 'content-type': 'application/json', 'content-length': Buffer.byteLength(body) };
     return new Promise((resolve, reject) => {
       const sent = this.#client.request(new URL(path, this.#base), { method, headers, signal, agent: this.#agent }, resolve);
       begun?.(sent);

@@ -35,6 +35,8 @@ export class FakeValidator {
   /** What was posted, request by request. */
   readonly posts: string[][] = [];
   readonly requests: string[] = [];
+  /** The Prefer header of the last request for events. It holds nothing back for it: `frozenAt` does. */
+  prefer: unknown;
   #server: Server | undefined;
   #port = 0;
 
@@ -81,6 +83,7 @@ export class FakeValidator {
     if (fault) return fail(fault, response);
     try {
       if (url.searchParams.has('from') && Number(url.searchParams.get('from')) < this.keptFrom) throw new Gone('no longer on this node');
+      if (url.pathname === '/v1/events') this.prefer = request.headers.prefer;
       if (url.pathname === '/v1/events') return this.#stream(Number(url.searchParams.get('from')), response);
       const answer = this.#answer(url, Buffer.concat(chunks).toString());
       send(response, request.method === 'POST' ? 202 : 200, this.tamper(answer, url.pathname));
@@ -196,8 +199,9 @@ export class FakeValidator {
     response.write(': blocks\n\n');
     let next = from;
     const push = (): void => {
-      for (; next <= this.#height; next++)
-        response.write(`event: block\nid: ${next}\ndata: ${JSON.stringify(this.tamper(this.chain.blocks[next - 1], '/v1/events'))}\n\n`);
+      let together = '';
+      for (; next <= this.#height; next++) together += `event: block\nid: ${next}\ndata: ${JSON.stringify(this.tamper(this.chain.blocks[next - 1], '/v1/events'))}\n\n`;
+      if (together !== '') response.write(together);
     };
     push();
     response.once('close', this.chain.onCommit(push));

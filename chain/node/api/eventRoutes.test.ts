@@ -1,52 +1,74 @@
+// The event stream of a listener that asks for blocks to be held: what is sent together, and that nothing stays behind.
 import { EventEmitter } from 'node:events';
-import { setImmediate as othersDone } from 'node:timers/promises';
 import type { Request, Response } from 'express';
-import { expect, it } from 'vitest';
+import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { HeldBytes } from '../../../api/heldBytes.js';
+import { MerkleFrontier } from '../../../receipts/merkle/merkleFrontier.js';
+import { HOLD_SLACK_MS } from '../../holding.js';
+import type { FinalisedBlock } from '../../types.js';
+import { testBlock } from '../testing/testBlocks.js';
 import type { ApiContext } from './context.js';
 import { eventRoutes } from './eventRoutes.js';
 import { LongReads } from './longReads.js';
 
-const store = { height: 1_000, bodiesFrom: 1, block: (height: number) => (height > 1_000 ? undefined : { height }) };
-const context = { store, onCommit: () => () => undefined } as unknown as ApiContext;
+beforeEach(() => void vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] }));
+afterEach(() => void vi.useRealTimers());
 
-/** A listener from block 1 on, which `takes` at once what it is sent, or nothing. */
-function listen(held: HeldBytes, takes: boolean) {
-  const sent: string[] = [];
-  const response = Object.assign(new EventEmitter(), {
-    destroyed: false,
-    writableLength: 100,
-    writeHead: () => undefined,
-    write: (text: string) => sent.push(text) > 0 && takes,
-    end: () => undefined,
-    destroy: () => {
-      response.destroyed = true;
-      response.emit('close');
-    },
-  });
-  const ended = eventRoutes(context, new LongReads(), held)[0]!.handle({ from: 1 }, { get: () => undefined } as unknown as Request, response as unknown as Response);
-  return { sent, response, ended };
+/** Of a chain with a block every 2 s, of which `there` exist. `writes`: the heights in each. */
+function listen(prefer: string | undefined, there = 1) {
+  const blocks: FinalisedBlock[] = [];
+  const add = (operations = 0, padding = '') => {
+    const block = testBlock(blocks.length, operations, MerkleFrontier.empty());
+    blocks.push({ ...block, header: { ...block.header, timestamp: 2_000 * blocks.length }, transactions: [padding] });
+  };
+  while (blocks.length <= there) add();
+  let committed = (): void => undefined;
+  const store = { bodiesFrom: 1, block: (at: number) => blocks[at], header: (at: number) => blocks[at], get height() { return blocks.length - 1; } }; // prettier-ignore
+  const context = { store, onCommit: (listener: () => void) => ((committed = listener), () => undefined) } as unknown as ApiContext;
+  const writes: number[][] = [];
+  const write = (text: string) => writes.push([...text.matchAll(/^id: (\d+)$/gm)].map(([, height]) => Number(height))) > 0;
+  const response = Object.assign(new EventEmitter(), { writeHead: () => undefined, end: () => undefined, write });
+  const request = { get: (name: string) => (name === 'prefer' ? prefer : undefined) };
+  void eventRoutes(context, new LongReads(), new HeldBytes())[0]!.handle({ from: 2 }, request as Request, response as unknown as Response);
+  onTestFinished(() => void response.emit('close'));
+  const commit = async (...content: Parameters<typeof add>) => {
+    add(...content);
+    committed();
+    await new Promise((resolve) => setImmediate(resolve));
+  };
+  return { commit, sent: () => writes.filter((heights) => heights.length > 0) };
 }
 
-it('past blocks take turns with all else, though the listener takes them as fast as they are read', async () => {
-  const { sent, response, ended } = listen(new HeldBytes(), true);
-  await othersDone();
-  expect(sent.length).toBeLessThan(10);
-  while (sent.length < 1_001) await othersDone();
-  expect(sent.at(-1)).toContain('id: 1000\n');
-  response.destroy();
-  await ended;
+it('sends each block at once to who asks for nothing', async () => {
+  const { commit, sent } = listen(undefined);
+  for (let i = 0; i < 2; i++) await commit();
+  expect(sent()).toEqual([[2], [3]]);
 });
 
-it('of listeners that take nothing, those that wait longest are cut off where their blocks take too much memory', async () => {
-  const held = new HeldBytes(250);
-  const listeners = [listen(held, false), listen(held, false)];
-  while (listeners.some(({ sent }) => sent.length < 2)) await othersDone();
-  listeners[0]!.response.emit('drain');
-  while (listeners[0]!.sent.length < 3) await othersDone();
-  listeners.push(listen(held, false));
-  while (listeners[2]!.sent.length < 2) await othersDone();
-  expect(listeners.map(({ response }) => response.destroyed)).toEqual([false, true, false]);
-  for (const { response } of listeners) response.destroy();
-  await Promise.all(listeners.map(({ ended }) => ended));
+it('sends empty blocks together when the time asked for is over, and with the first that holds anything', async () => {
+  const { commit, sent } = listen('hold=5');
+  for (let i = 0; i < 4; i++) await commit();
+  expect(sent()).toEqual([[2, 3, 4]]);
+  await commit(1);
+  expect(sent()).toEqual([[2, 3, 4], [5, 6]]);
+});
+
+it('sends what it holds where no further block comes', async () => {
+  const { commit, sent } = listen('hold=5');
+  await commit();
+  vi.advanceTimersByTime(5_000 + HOLD_SLACK_MS - 1);
+  expect(sent()).toEqual([]);
+  vi.advanceTimersByTime(1);
+  expect(sent()).toEqual([[2]]);
+});
+
+it('holds nothing that was there when it was asked', async () => {
+  const { sent } = listen('hold=5', 3);
+  await expect.poll(sent).toEqual([[2], [3]]);
+});
+
+it('holds little', async () => {
+  const { commit, sent } = listen('hold=5');
+  await commit(0, 'x'.repeat(100_000));
+  expect(sent()).toEqual([[2]]);
 });

@@ -2,6 +2,8 @@
 import { once } from 'node:events';
 import type { Request, Response } from 'express';
 import type { HeldBytes } from '../../../api/heldBytes.js';
+import { HOLD_SLACK_MS, holdIn, mayBeHeld, type Hold } from '../../holding.js';
+import type { FinalisedBlock } from '../../types.js';
 import { ApiError } from './apiError.js';
 import type { ApiContext } from './context.js';
 import type { LongReads } from './longReads.js';
@@ -14,6 +16,8 @@ const MAX_STREAMS = 256;
 const MOST_AHEAD = 100;
 /** A listener that takes nothing for so long is cut off; it can resume where it was. */
 const STALLED_MS = 60_000;
+/** Characters of blocks that are held for one listener. */
+const MOST_UNSENT = 64 * 1024;
 
 export function eventRoutes(context: ApiContext, longReads: LongReads, held: HeldBytes): Route[] {
   let streams = 0;
@@ -21,7 +25,7 @@ export function eventRoutes(context: ApiContext, longReads: LongReads, held: Hel
     {
       method: 'get',
       path: '/v1/events',
-      summary: 'Stream of final blocks: event "block", id = height, data = the block; a comment where nothing came for 5 s',
+      summary: 'Stream of final blocks: event "block", id = height, data = the block; a comment where nothing came for 5 s. With "Prefer: hold=SECONDS", blocks that nobody waits for come together',
       parameters: [{ name: 'from', in: 'query', description: 'first height; the next block when left out', type: 'integer', minimum: 1 }],
       answer: { type: 'string', description: 'text/event-stream' },
       handle: async ({ from }, request, response) => {
@@ -31,7 +35,7 @@ export function eventRoutes(context: ApiContext, longReads: LongReads, held: Hel
         if (streams >= MAX_STREAMS) throw new ApiError('TooManyStreams', `${MAX_STREAMS} streams are open; try another validator`);
         streams += 1;
         try {
-          await stream(context, { longReads, held }, first, response);
+          await stream(context, { longReads, held }, { first, hold: holdIn(request.get('prefer')) }, response);
         } finally {
           streams -= 1;
         }
@@ -48,19 +52,43 @@ function resumeHeight(request: Request): number | undefined {
   return Number(last) + 1;
 }
 
-async function stream({ store, onCommit }: ApiContext, { longReads, held }: { longReads: LongReads; held: HeldBytes }, first: number, response: Response): Promise<void> {
+/** Made once for all that listen: the store gives each of them the same newest block. */
+const events = new WeakMap<FinalisedBlock, string>();
+
+function eventOf(block: FinalisedBlock): string {
+  const event = events.get(block) ?? `event: block\nid: ${block.header.height}\ndata: ${JSON.stringify(block)}\n\n`;
+  events.set(block, event);
+  return event;
+}
+
+async function stream({ store, onCommit }: ApiContext, { longReads, held }: { longReads: LongReads; held: HeldBytes }, { first, hold }: { first: number; hold: Hold }, response: Response): Promise<void> {
   const closed = new AbortController();
   response.once('close', () => closed.abort());
   response.writeHead(200, { 'content-type': 'text/event-stream', 'cache-control': 'no-store', 'x-accel-buffering': 'no' });
   response.write(': blocks\n\n');
-  const heartbeat = setInterval(() => response.write(': alive\n\n'), HEARTBEAT_MS);
+  /** What is there already is not held: who catches up is told where the chain is. */
+  const there = store.height;
+  let unsent = '';
+  /** Block time from which on a block is sent whatever it holds. */
+  let dueAt = (store.header(first - 1)?.header.timestamp ?? 0) + hold.ms;
+  const write = (): boolean => {
+    const text = unsent || ': alive\n\n';
+    unsent = '';
+    heartbeat.refresh();
+    return response.write(text);
+  };
+  const heartbeat = setInterval(write, hold.ms > 0 ? hold.ms + HOLD_SLACK_MS : HEARTBEAT_MS);
   let wake = (): void => undefined;
   const unsubscribe = onCommit(() => wake());
   closed.signal.addEventListener('abort', () => wake());
   /** Whether the listener has taken it; undefined where there is no such block. What is read is not kept here while it is waited for. */
   const send = (height: number): boolean | undefined => {
     const block = store.block(height);
-    return block && response.write(`event: block\nid: ${height}\ndata: ${JSON.stringify(block)}\n\n`);
+    if (!block) return undefined;
+    unsent += eventOf(block);
+    if (height > there && block.header.timestamp < dueAt && unsent.length <= MOST_UNSENT && mayBeHeld(block, hold)) return true;
+    dueAt = block.header.timestamp + hold.ms;
+    return write();
   };
   try {
     for (let height = first; !closed.signal.aborted; ) {
@@ -72,7 +100,6 @@ async function stream({ store, onCommit }: ApiContext, { longReads, held }: { lo
         continue;
       }
       height += 1;
-      heartbeat.refresh();
       if (flowing || closed.signal.aborted) continue;
       held.add(response, response.writableLength);
       await drained(response, closed.signal);

@@ -1,6 +1,6 @@
 // A relay beside real validators: it catches up, serves what a verifying client accepts, leaves who lies or dies, and goes on after a restart.
 import { spawn, type ChildProcess } from 'node:child_process';
-import { createServer, type Server } from 'node:http';
+import { createServer, get, type Server } from 'node:http';
 import path from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { createChainClient } from '../../client/chainClient.js';
@@ -23,6 +23,7 @@ const startRelay = (...from: string[]): ChildProcess => {
   const flags = ['--genesis', path.join(set.dataDir, 'genesis.json'), '--data-dir', path.join(set.directory, 'relay'), '--api-port', String(ports[0]), '--metrics-port', String(ports[1])];
   return spawn(process.execPath, [BPCI, 'relay', ...flags, ...from.flatMap((one) => ['--from', one])], { stdio: 'ignore' });
 };
+const stopRelay = (): Promise<number | null> => new Promise((resolve) => relay.once('exit', resolve).kill('SIGTERM'));
 const report = (client: ChainClient, name: string) =>
   client.submit('reconcile.report', { object: { kind: 'Workload', namespace: 'n', name, uid: name }, generation: 1, outcome: 'applied', reason: 'x', actions: [] });
 const reached = (height: number) => until(`the relay to have block ${height}`, async () => (await status()).height >= height);
@@ -79,13 +80,40 @@ it('says what it is, and its state is the validators\' own', async () => {
   expect(block).toMatchObject({ header: (await set.get<{ header: object }>(3, `/v1/blocks/${height}`)).header });
 });
 
+it('has routine blocks held back only while nobody follows it', async () => {
+  const asked: unknown[] = [];
+  const between = createServer((request, response) => {
+    if (request.url!.startsWith('/v1/events')) asked.push(request.headers.prefer);
+    const passed = get(set.endpoint(0) + request.url!, { headers: request.headers }, (answer) => answer.pipe(response.writeHead(answer.statusCode!, answer.headers)));
+    passed.on('error', () => response.destroy());
+    response.once('close', () => passed.destroy());
+  });
+  await new Promise<void>((resolve) => between.listen(0, '127.0.0.1', resolve));
+  await stopRelay();
+  relay = startRelay(`http://127.0.0.1:${(between.address() as { port: number }).port}`);
+  try {
+    await until('the relay to ask', async () => asked.length > 0);
+    await reached((await (await report(direct, 'not-held')).finalised()).height);
+    const leave = new AbortController();
+    await fetch(`${url}/v1/events`, { signal: leave.signal });
+    await until('the relay to ask anew', async () => asked.length > 1);
+    leave.abort();
+    await until('the relay to ask as at first', async () => asked.length > 2);
+    expect(asked).toEqual(['hold=9; beats', undefined, 'hold=9; beats']);
+  } finally {
+    await stopRelay();
+    between.closeAllConnections();
+    between.close();
+    relay = startRelay(set.endpoint(1), set.endpoint(2));
+    await until('the relay to follow', async () => !(await status()).syncing);
+  }
+});
+
 it('follows another when the one that it follows dies, and goes on where it was after a restart', async () => {
   await set.kill('SIGKILL', 1);
   const { height } = await (await report(direct, 'after')).finalised();
   await reached(height);
-  const ended = new Promise((resolve) => relay.once('exit', resolve));
-  relay.kill('SIGTERM');
-  expect(await ended).toBe(0);
+  expect(await stopRelay()).toBe(0);
   relay = startRelay(set.endpoint(2));
   await until('the relay to listen again', async () => (await status()).height >= height);
   await reached((await (await report(direct, 'again')).finalised()).height);

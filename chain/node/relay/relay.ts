@@ -4,6 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { VERSION } from '../../../api/version.js';
 import { generateEd25519 } from '../../../crypto/ed25519.js';
 import { sha256Hex } from '../../../crypto/hash.js';
+import { verifyCertificates } from '../../../receipts/certificates.js';
 import { faulty } from '../../../receipts/quorum.js';
 import { finalisedBlock, statusAnswer } from '../../client/answers.js';
 import { BlockSources } from '../../client/blockSources.js';
@@ -12,7 +13,7 @@ import { followEvents } from '../../client/eventStream.js';
 import { parseAnswer } from '../../client/parseAnswer.js';
 import { DEFAULT_TIMING } from '../../client/timing.js';
 import { TransportError } from '../../client/transport.js';
-import type { Genesis } from '../../types.js';
+import type { FinalisedBlock, Genesis } from '../../types.js';
 import type { ApiContext, NodeStatus } from '../api/context.js';
 import { apiListener, closeServer, listen } from '../api/server.js';
 import { ChainState } from '../chainState.js';
@@ -29,6 +30,11 @@ import { SnapshotFiles } from '../snapshot/snapshotFiles.js';
 import { disk, makeDirectory } from '../storage/durableFile.js';
 import { acquireExclusiveLock, type ExclusiveLock } from '../storage/exclusiveLock.js';
 import { forwardSigned } from './forwardSigned.js';
+
+/** What it serves at rest is so much older than what the validators have, by blocks that change nothing but who was heard when. */
+const HOLD_MS = 9_000;
+/** Why a stream is left although nothing is wrong with it. */
+const ASK_ANEW = 'it is asked for in another way';
 
 export interface RelayConfig {
   genesis: Genesis;
@@ -62,7 +68,7 @@ export class Relay {
   #lock: ExclusiveLock | undefined;
   #servers: Server[] = [];
   #running: Promise<void> = Promise.resolve();
-  #current: { abort: AbortController } | undefined;
+  #current: { abort: AbortController; holdMs: number } | undefined;
   #progressAt = Date.now();
   /** Height of the others when it began to follow them: until it is there, what it serves is old. */
   #aim: number | undefined;
@@ -149,7 +155,7 @@ export class Relay {
       peers: [],
       heightOf: () => undefined,
       syncing: this.#aim === undefined || header.height < this.#aim,
-      progressAt: this.#progressAt,
+      progressAt: this.#progressAt + (this.#current?.holdMs ?? 0),
       mempool: { size: 0, bytes: 0 },
       withheld: { count: 0, oldest: [] },
       now: Date.now(),
@@ -194,30 +200,49 @@ export class Relay {
     return Math.min(faulty(this.#chain.setAt(this.#chain.height + 1).set.validators.length) + 1, this.#pool.endpoints.length);
   }
 
-  /** Returns only by throwing. One that is alive and gives no blocks is left too: it may keep them back. */
-  async #follow(endpoint: Endpoint): Promise<never> {
-    const abort = new AbortController();
-    this.#current = { abort };
-    const patience = patienceMs(this.config.genesis.consensus.blockTimeMs);
+  /** While nobody follows this relay, blocks that nobody waits for may come together. */
+  get #holdMs(): number {
+    return this.#listeners.size === 0 ? HOLD_MS : 0;
+  }
+
+  #askAnewIfChanged(): void {
+    if (this.#current?.holdMs !== this.#holdMs) this.#current?.abort.abort(ASK_ANEW);
+  }
+
+  /** Returns when blocks are to be asked for in another way. One that is alive and gives no blocks is left, by throwing: it may keep them back. */
+  async #follow(endpoint: Endpoint): Promise<void> {
+    const [abort, holdMs] = [new AbortController(), this.#holdMs];
+    this.#current = { abort, holdMs };
+    const patience = patienceMs(this.config.genesis.consensus.blockTimeMs) + holdMs;
     const stale = setTimeout(() => abort.abort(`it has given no block for ${patience} ms`), patience);
     try {
-      return await followEvents(endpoint, {
+      await followEvents(endpoint, {
         from: this.#chain.height + 1,
         timing: DEFAULT_TIMING,
+        hold: { ms: holdMs, beats: true },
         abort,
-        onBlock: async (data) => {
-          await this.#take(data);
+        onBlocks: async (data) => {
+          const blocks = data.map((text) => finalisedBlock(parseAnswer(text), 'block'));
+          if (blocks.length > 1) this.#verifyTogether(blocks);
+          for (const block of blocks) await this.#take(block);
           stale.refresh();
+          this.#askAnewIfChanged();
         },
       });
+    } catch (error) {
+      if (!(error instanceof TransportError && abort.signal.reason === ASK_ANEW)) throw error;
     } finally {
       clearTimeout(stale);
     }
   }
 
+  /** Only saves time: certificates that are good are remembered, and each block is judged on its own. */
+  #verifyTogether(blocks: readonly FinalisedBlock[]): void {
+    verifyCertificates(this.config.genesis.chainId, blocks.map(({ header, certificate }) => ({ set: this.#chain.setAt(header.height).set, header, certificate })));
+  }
+
   /** Believes nothing that its certificate and its own execution do not show. Throws NodeError or ShapeError. */
-  async #take(data: string): Promise<void> {
-    const block = finalisedBlock(parseAnswer(data), 'block');
+  async #take(block: FinalisedBlock): Promise<void> {
     const { height } = block.header;
     if (height <= this.#chain.height || this.#stopped.signal.aborted) return;
     if (height !== this.#chain.height + 1) throw new NodeError('BadBlock', `block ${height} was sent where block ${this.#chain.height + 1} is next`);
@@ -242,6 +267,7 @@ export class Relay {
       submit: (transactions) => Promise.resolve({ acknowledgements: [], refusals: transactions.map(notHere) }),
       onCommit: (listener) => {
         this.#listeners.add(listener);
+        this.#askAnewIfChanged();
         return () => this.#listeners.delete(listener);
       },
       report: (error, request) => this.hooks.logger.error('a request failed', { code: 'Internal', request, error: error instanceof Error ? error.stack : String(error) }),
