@@ -41,6 +41,9 @@ export interface ConsensusState<B> {
   readonly quorumInRound: boolean;
   readonly roundTimer: string | null;
   readonly intervalTimer: string | null;
+  /** Runs while the commits beyond a quorum are waited for, once in a height. */
+  readonly lingerTimer: string | null;
+  readonly lingered: boolean;
 
   /** Digests voted for in this round, durable or not. */
   readonly voted: { readonly proposal?: string; readonly prepare?: string; readonly commit?: string };
@@ -94,6 +97,8 @@ export function freshHeight<B>() {
     quorumInRound: true,
     roundTimer: null,
     intervalTimer: null,
+    lingerTimer: null,
+    lingered: false,
     voted: {},
     mine: {},
     pending: new Map<number, SignedMessage<B>>(),

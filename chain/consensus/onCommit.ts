@@ -1,7 +1,7 @@
 // Commits: a quorum of good seals for one block, of whichever round, decides it (Moniz, Algorithm 2:8; Dafny: UponCommit).
 import { hintSync } from './hintSync.js';
 import { startClock, stopRoundTimer } from './rounds.js';
-import { blockOf, hasFlaw, quorumOf } from './consensusState.js';
+import { blockOf, hasFlaw, quorumOf, sizeOf } from './consensusState.js';
 import { storeVote, votesFor } from './storeVote.js';
 import { withEntry, type StepTurn } from './stepTurn.js';
 import type { CommitPayload, Signed } from './types.js';
@@ -19,9 +19,30 @@ export function checkDecidedInAnyRound<B>(turn: StepTurn<B>, digest: string): vo
   for (const round of turn.state.commits.keys()) checkDecided(turn, round, digest);
 }
 
+/** Not all have committed in time: a quorum does. */
+export function onLingerTimer<B>(turn: StepTurn<B>): void {
+  turn.set({ lingerTimer: null, lingered: true });
+  for (const [round, votes] of turn.state.commits) for (const { payload } of votes.values()) checkDecided(turn, round, payload.digest);
+}
+
+/** Whether the decision waits for further commits. It is only later by that, as on a slower network. */
+function lingers<B>(turn: StepTurn<B>, commits: number, digest: string): boolean {
+  const { config, lingerTimer, lingered } = turn.state;
+  if (lingered || commits === sizeOf(turn.state)) return false;
+  if (lingerTimer !== null) return true;
+  const found = blockOf(turn.state, digest);
+  const afterMs = (found && config.lingerMs?.(found.block)) ?? 0;
+  if (afterMs === 0) return false;
+  const id = `linger-${turn.next()}`;
+  turn.set({ lingerTimer: id });
+  turn.emit({ type: 'SetTimer', id, afterMs });
+  return true;
+}
+
 function checkDecided<B>(turn: StepTurn<B>, round: number, digest: string): void {
   const { height, set, config, decided, self } = turn.state;
-  if (decided || votesFor(turn.state.commits, round, digest).length < quorumOf(turn.state)) return;
+  const count = votesFor(turn.state.commits, round, digest).length;
+  if (decided || count < quorumOf(turn.state) || lingers(turn, count, digest)) return;
   const commits = withGoodSeals(turn, round, digest);
   if (commits.length < quorumOf(turn.state)) return;
   const found = blockOf(turn.state, digest);
@@ -32,9 +53,8 @@ function checkDecided<B>(turn: StepTurn<B>, round: number, digest: string): void
   const seals = commits.map(({ from, payload }) => ({ validator: from, seal: payload.seal }));
   const certificate = config.crypto.certificate(set, { height, round, digest }, seals);
   stopRoundTimer(turn);
-  const { intervalTimer } = turn.state;
-  if (intervalTimer !== null) turn.emit({ type: 'ClearTimer', id: intervalTimer });
-  turn.set({ decided: true, intervalTimer: null });
+  for (const id of [turn.state.intervalTimer, turn.state.lingerTimer]) if (id !== null) turn.emit({ type: 'ClearTimer', id });
+  turn.set({ decided: true, intervalTimer: null, lingerTimer: null });
   turn.emit({ type: 'Commit', height, round, digest, block: found.block, certificate });
 }
 

@@ -7,8 +7,8 @@ import type { Event, PreparedCertificate, SignedMessage, VoteRecord } from './ty
 
 export function onStart<B>(turn: StepTurn<B>, { height, set, self }: Extract<Event<B>, { type: 'Start' }>): void {
   if (height <= turn.state.height) return;
-  const { roundTimer, intervalTimer, early, restored, config } = turn.state;
-  for (const id of [roundTimer, intervalTimer]) if (id !== null) turn.emit({ type: 'ClearTimer', id });
+  const { roundTimer, intervalTimer, lingerTimer, early, restored, config } = turn.state;
+  for (const id of [roundTimer, intervalTimer, lingerTimer]) if (id !== null) turn.emit({ type: 'ClearTimer', id });
   const records = restored.filter((record) => record.height === height);
   turn.set({ ...freshHeight<B>(), height, set, self, early: new Map(), restored: restored.filter((record) => record.height > height) });
   if (self !== null) {

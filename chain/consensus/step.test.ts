@@ -11,6 +11,35 @@ import type { ProposalMessage, Signed, SignedMessage } from './types.js';
 const typeOf = (message: SignedMessage<unknown>): string => message.payload.type;
 const all = (count: number, text: string): string[] => Array.from({ length: count }, () => text);
 
+describe('a decision that waits for the commits of all', () => {
+  const signers = (net: TestNetwork) => net.nodes.map(({ commits }) => commits.map(({ certificate }) => certificate.signers).join());
+  const begun = (net: TestNetwork) => {
+    net.start(1);
+    net.fire('interval');
+    return net;
+  };
+
+  it('gives all the same certificate as soon as the last commit is there, and leaves no timer', () => {
+    const net = begun(new TestNetwork(4, 50));
+    expect(signers(net)).toEqual(all(4, '0f'));
+    expect(new Set(net.nodes.map(({ commits }) => commits[0]!.certificate.signature)).size).toBe(1);
+    expect(net.nodes.flatMap(({ timers }) => [...timers])).toEqual([]);
+  });
+
+  it.each([
+    ['in that round', (): void => undefined],
+    ['though the round was left meanwhile', (net: TestNetwork) => net.fire('round')],
+  ])('is made by a quorum when its time is over, %s', (_, meanwhile) => {
+    const net = new TestNetwork(4, 50);
+    net.crash(3);
+    net.lost = (_from, _to, { payload }) => payload.round > 0;
+    meanwhile(begun(net));
+    expect(signers(net)).toEqual(all(4, ''));
+    net.fire('linger');
+    expect(signers(net)).toEqual(['07', '07', '07', '']);
+  });
+});
+
 describe('the normal case', () => {
   it.each([1, 2, 3, 4, 5, 7, 10])(
     '%i validators decide in round 0 what the proposer of height 1 proposed, with a certificate that verifies',

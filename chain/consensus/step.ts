@@ -1,5 +1,6 @@
 // The consensus core: one event in, the next state and its effects out; no I/O, clock or randomness (QBFT).
 import { onRoundTimer } from './changeRound.js';
+import { onLingerTimer } from './onCommit.js';
 import { onMessage, onPersisted } from './onMessage.js';
 import { onProposalReady, onProposalValidated } from './onProposal.js';
 import { beginRound, onStart } from './onStart.js';
@@ -44,11 +45,12 @@ function dispatch<B>(turn: StepTurn<B>, event: Event<B>): void {
 
 /** A timer that was cleared or replaced is nobody's. */
 function onTimer<B>(turn: StepTurn<B>, id: string): void {
-  const { roundTimer, intervalTimer } = turn.state;
+  const { roundTimer, intervalTimer, lingerTimer } = turn.state;
   if (id === intervalTimer) {
     turn.set({ intervalTimer: null });
     beginRound(turn);
   } else if (id === roundTimer) onRoundTimer(turn);
+  else if (id === lingerTimer) onLingerTimer(turn);
 }
 
 /** What this validator has said in this round, for one that may have missed it. */

@@ -103,6 +103,8 @@ export interface ConsensusConfig<B> {
   baseTimeoutMs: number;
   maxTimeoutMs: number;
   blockIntervalMs: number;
+  /** How long, ms, a block that a quorum committed waits for the commits of the others, so that its certificate shows all; none when left out. */
+  lingerMs?(block: B): number;
   crypto: ConsensusCrypto<B>;
   /** Deliberate faults, for the tests of the simulator alone. */
   flaws?: ReadonlySet<Flaw>;

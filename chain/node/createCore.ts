@@ -3,10 +3,19 @@ import { awaitedProposal } from '../consensus/rounds.js';
 import { createSigning } from '../consensus/signing.js';
 import { restore, step } from '../consensus/step.js';
 import type { VoteRecord } from '../consensus/types.js';
+import { ROUTINE } from '../patience.js';
 import type { Block } from '../types.js';
 import { blockBinding } from './blockBinding.js';
 import type { NodeConfig } from './config.js';
 import type { ConsensusCore } from './consensusDriver.js';
+
+/**
+ * A block of a chain at rest waits so long for the commits of all. Then all have the same certificate, which credits everybody: one report of it does, and nobody
+ * has to verify it again. Otherwise each has the first quorum that it saw, and two or three are reported for each height.
+ */
+const LINGER_MS = 50;
+/** By its text: one that only looks so delays its own block. */
+const looksRoutine = (raw: string): boolean => ROUTINE.some((type) => raw.includes(`"type":"${type}"`));
 
 /** `votes` = those of heights that are not final, in the order in which they were cast. */
 export function createCore({ genesis, keys }: Pick<NodeConfig, 'genesis' | 'keys'>, votes: VoteRecord<Block>[], leafOf?: (raw: string) => Uint8Array): ConsensusCore {
@@ -17,7 +26,8 @@ export function createCore({ genesis, keys }: Pick<NodeConfig, 'genesis' | 'keys
     keys: { ed25519: keys.ed25519.privateKey, bls: keys.bls.privateKey },
     blockMatches: blockBinding(consensus, leafOf),
   });
-  let state = restore<Block>({ baseTimeoutMs, maxTimeoutMs, blockIntervalMs: blockTimeMs, crypto }, votes);
+  const lingerMs = ({ transactions }: Block): number => (transactions.every(looksRoutine) ? Math.min(LINGER_MS, blockTimeMs / 40) : 0);
+  let state = restore<Block>({ baseTimeoutMs, maxTimeoutMs, blockIntervalMs: blockTimeMs, lingerMs, crypto }, votes);
   return {
     get round() {
       return state.round;

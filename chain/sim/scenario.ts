@@ -25,6 +25,8 @@ export interface Scenario {
   workEveryMs: number;
   /** Timers run at up to this part faster or slower. */
   skew: number;
+  /** How long a decision waits for the commits beyond a quorum; 0 = not. */
+  lingerMs: number;
   /** Where votes are kept: a model of a log, or the real one over a simulated disk. */
   storage: 'model' | 'files';
   /** How the faulty behave. */
@@ -74,6 +76,8 @@ export function scenarioOf(seed: number, sizes: readonly number[], { realCrypto 
       misdeedEveryMs: random.pick([0, 15, 40, 120]),
       wiped: random.chance(0.2),
     },
+    // The longest outlasts a first round.
+    lingerMs: random.pick([0, 0, 20, 400]),
     realCrypto,
   };
 }

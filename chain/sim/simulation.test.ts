@@ -22,6 +22,7 @@ const calm: Scenario = {
   crashEveryMs: 0,
   partitionEveryMs: 0,
   resizes: false,
+  lingerMs: 0,
   workEveryMs: 20,
   skew: 0.05,
   storage: 'model',

@@ -178,7 +178,7 @@ export class World {
       this.#invariants.signed(node, payload);
       return crypto.sign(payload);
     };
-    const config = { ...TIMES, crypto: { ...crypto, sign } };
+    const config = { ...TIMES, lingerMs: () => this.scenario.lingerMs, crypto: { ...crypto, sign } };
     return this.flaws ? { ...config, flaws: this.flaws as ReadonlySet<Flaw> } : config;
   }
 

@@ -34,7 +34,10 @@ export class TestNetwork {
   isValid = (_node: number, _block: TestBlock): boolean => true;
   readonly #queue: (() => void)[] = [];
 
-  constructor(readonly count: number) {
+  constructor(
+    readonly count: number,
+    private readonly lingerMs = 0,
+  ) {
     const known = validatorsOf.get(count) ?? testValidators(count);
     validatorsOf.set(count, known);
     this.validators = known;
@@ -49,7 +52,7 @@ export class TestNetwork {
       keys,
       blockMatches: (digest, block) => typeof block?.text === 'string' && digestOf({ text: block.text }) === digest,
     });
-    return { baseTimeoutMs: 1_000, maxTimeoutMs: 8_000, blockIntervalMs: 2_000, crypto };
+    return { baseTimeoutMs: 1_000, maxTimeoutMs: 8_000, blockIntervalMs: 2_000, lingerMs: () => this.lingerMs, crypto };
   }
 
   /** All of them, or those named, begin a height; messages are delivered until nothing moves. */
@@ -70,7 +73,7 @@ export class TestNetwork {
   }
 
   /** Fires the timer whose id begins so, on each of the nodes. */
-  fire(kind: 'round' | 'interval', nodes: Iterable<number> = this.nodes.keys()): void {
+  fire(kind: 'round' | 'interval' | 'linger', nodes: Iterable<number> = this.nodes.keys()): void {
     for (const i of nodes) {
       const id = [...this.nodes[i]!.timers.keys()].find((name) => name.startsWith(kind));
       if (id === undefined || !this.nodes[i]!.up) continue;
