@@ -64,6 +64,7 @@ class LeaseServer {
         answer(() =>
           this.lease?.metadata.resourceVersion === next.metadata.resourceVersion ? store(next) : raise(new KubeError('Conflict', 409, 'changed')),
         ),
+      watch: () => Promise.reject(new KubeError('Forbidden', 403, 'no right to')),
     } as unknown as KubeApi;
   }
 }
@@ -125,18 +126,64 @@ describe('LeaderElection', () => {
     beforeEach(() => void vi.useFakeTimers());
     afterEach(() => void vi.useRealTimers());
 
-    function standingBy(renewMs: number) {
+    function standingBy(renewMs: number, mayWatch = true) {
       const server = new LeaseServer();
       server.lease = { ...lease('first'), metadata: { ...lease('first').metadata, annotations: { [HOLDER_ADDRESS]: 'first:1' } } };
       const api = server.api();
       const get = vi.spyOn(api, 'get');
+      let tell: (line: unknown) => void = () => undefined;
+      const watch = vi.fn<KubeApi['watch']>((_path, _query, onLine, signal) =>
+        new Promise((_resolve, reject) => {
+          signal.addEventListener('abort', () => reject(new KubeError('WatchBroken', 0, 'left')));
+          tell = onLine;
+        }));
+      if (mayWatch) api.watch = watch;
+      /** As its holder does; `told`: the watch hears of it. */
+      const write = (holderIdentity: string, told = true) => {
+        server.lease = { spec: { ...server.lease!.spec, holderIdentity }, metadata: { ...server.lease!.metadata, resourceVersion: `at ${Date.now()}` } };
+        if (told) tell({ type: 'MODIFIED', object: server.lease });
+      };
       const look = vi.fn<HolderWatch['look']>().mockResolvedValue('there');
       const election = new LeaderElection(api, { ...options, renewMs }, silentLogger(), () => Date.now(), { look });
-      return { election, get, look, acquired: election.acquire(() => undefined), holder: () => server.lease?.spec.holderIdentity };
+      return { election, get, watch, write, look, acquired: election.acquire(() => undefined), holder: () => server.lease?.spec.holderIdentity };
     }
 
-    it('asks the API server no oftener than the holder does, and ends at once when it is to', async () => {
-      const { election, get, acquired } = standingBy(1_000);
+    it('watches its renewals, takes the lease a duration after the last one, and asks nothing meanwhile', async () => {
+      const { election, get, watch, write, holder } = standingBy(1_000);
+      for (let i = 0; i < 5; i++) {
+        await vi.advanceTimersByTimeAsync(10_000);
+        write('first');
+      }
+      await vi.advanceTimersByTimeAsync(14_999);
+      expect([holder(), get.mock.calls.length, watch.mock.calls.map(([, query]) => query)]).toEqual(['first', 1, [{ fieldSelector: 'metadata.name=enc-operator', resourceVersion: '1' }]]);
+      await vi.advanceTimersByTimeAsync(1);
+      expect(holder()).toBe('me');
+      await election.release();
+    });
+
+    it('takes a lease at once that is given back', async () => {
+      const { election, write, holder } = standingBy(60_000);
+      await vi.advanceTimersByTimeAsync(1_000);
+      write('');
+      await vi.advanceTimersByTimeAsync(0);
+      expect(holder()).toBe('me');
+      await election.release();
+    });
+
+    it('does not take a lease of whose renewals the watch tells nothing, and ends at once when it is to', async () => {
+      const { election, write, holder, acquired } = standingBy(1_000);
+      for (let i = 0; i < 5; i++) {
+        await vi.advanceTimersByTimeAsync(10_000);
+        expect(holder()).toBe('first');
+        write('first', false);
+      }
+      await election.release();
+      await acquired;
+      expect(holder()).toBe('first');
+    });
+
+    it('without the right to watch, looks no oftener than the holder renews', async () => {
+      const { election, get, acquired } = standingBy(1_000, false);
       await vi.advanceTimersByTimeAsync(2_500);
       expect(get).toHaveBeenCalledTimes(3);
       await election.release();

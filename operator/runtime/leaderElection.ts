@@ -3,7 +3,7 @@
 import { describeError } from '../../kube/describeError.js';
 import type { HolderState, HolderWatch } from './holderWatch.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
-import { isKubeError } from '../../kube/kubeError.js';
+import { isKubeError, KubeError } from '../../kube/kubeError.js';
 import { RESOURCES, type KubeObject } from '../../kube/kubeObject.js';
 import type { Logger } from './logger.js';
 
@@ -144,14 +144,36 @@ export class LeaderElection {
     return changedAt + (lease?.spec.leaseDurationSeconds ?? 0) * 1000 - this.now();
   }
 
-  /** Until the next look. While the holder answers, the API server is asked as seldom as the holder asks it; but a connection stays open to a machine that lost its power. */
+  /** Until the next look. While the holder answers, its renewals are watched; but a connection stays open to a machine that lost its power. */
   async #standBy(): Promise<void> {
     const { renewMs, retryMs } = this.options;
     const pause = (ms: number) => (this.#stopped ? undefined : this.#pause(this.#leaseLasts > 0 ? Math.min(this.#leaseLasts, ms) : retryMs));
     this.#restsOnHolder = this.#holderAnswers;
-    if (this.#restsOnHolder) await pause(renewMs);
+    if (this.#restsOnHolder && !(await this.#watchedRenewals()) && this.#holderAnswers) await pause(renewMs);
     this.#restsOnHolder = false;
     if (!this.#holderAnswers) await pause(retryMs);
+  }
+
+  /** Resolves when the lease is over, when anything but a renewal happens to it, or when woken; false where it cannot be watched, or the watch ends. Nothing is decided by it: a look follows. */
+  async #watchedRenewals(): Promise<boolean> {
+    const { lease } = this.#observed;
+    if (!lease || this.#stopped || this.#leaseLasts <= 0) return false;
+    const over = new AbortController();
+    const end = (this.#wake = () => over.abort());
+    let timer = setTimeout(end, Math.ceil(this.#leaseLasts));
+    const onLine = (line: unknown): void => {
+      const { type, object } = line as { type: string; object: Lease };
+      // A watch that fails at once is not to be begun again at once.
+      if (type === 'ERROR') throw new KubeError('WatchError', 0, 'the watch of the lease reported an error');
+      if (over.signal.aborted || type !== 'MODIFIED' || object.spec.holderIdentity !== lease.spec.holderIdentity) return end();
+      this.#observed = { lease: object, changedAt: this.now() };
+      clearTimeout(timer);
+      timer = setTimeout(end, Math.ceil(this.#leaseLasts));
+    };
+    const query = { fieldSelector: `metadata.name=${this.options.name}`, resourceVersion: lease.metadata.resourceVersion };
+    await this.api.watch(this.#collection, query, onLine, over.signal).catch(() => undefined);
+    clearTimeout(timer);
+    return over.signal.aborted;
   }
 
   #connectionEnded(): void {
