@@ -115,11 +115,11 @@ export class Validator {
     const text = `${this.config.name} of chain "${this.config.genesis.chainId}" at height ${this.#chain.height}: API ${api.host}:${api.port}, metrics ${metrics.host}:${metrics.port}, peers ${peer.host}:${peer.port}`;
     this.hooks.logger.info('listening', { height: this.#chain.height, api, metrics, peer, bls: bls.name, ...(blsFallbackReason ? { blsFallbackReason } : {}), libsodium: sodium !== undefined, version: VERSION });
     this.#condition.report({ state: 'listening', text });
-    this.#watch = setInterval(() => this.#look(), WATCH_EVERY_MS);
+    this.#look();
   }
 
   async stop(): Promise<void> {
-    clearInterval(this.#watch);
+    clearTimeout(this.#watch);
     await Promise.all(this.#servers.map(closeServer));
     this.#pace.stop();
     this.#gossip?.stop();
@@ -407,7 +407,9 @@ export class Validator {
 
   /** Once a second, where no block came lately: tell the others the height, and look whether the chain stands still. Else votes and cosignatures tell it. */
   #look(): void {
-    if (Date.now() - this.#progressAt < QUIET_MS) return;
+    const quietIn = this.#progressAt + QUIET_MS - Date.now();
+    this.#watch = setTimeout(() => this.#look(), Math.min(QUIET_MS, Math.max(WATCH_EVERY_MS, quietIn)));
+    if (quietIn > 0) return;
     this.#mesh.broadcast('bulk', encodePeerMessage('status', { height: this.#chain.height }));
     const { halted } = this.status();
     if (halted) this.#condition.halted(halted);
