@@ -224,7 +224,7 @@ export class Bed {
     const name = RELAYS[index]!;
     const flags = { '--genesis': this.layout.genesis, '--data-dir': path.join(this.stateDir, name), '--name': name, '--api-port': String(RELAY_PORTS.api + index), '--metrics-port': String(RELAY_PORTS.metrics + index) };
     const command = [this.layout.program('cli/bpci.js'), 'relay', ...this.layout.endpoints.flatMap((endpoint) => ['--from', endpoint])];
-    return { name, log: this.layout.logFile(name), arguments: withFlags(command, flags) };
+    return { name, log: this.layout.logFile(name), arguments: withFlags(command, flags), environment: validatorEnvironment() };
   }
 
   #programs(): Program[] {

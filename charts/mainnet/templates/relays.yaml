@@ -51,6 +51,8 @@ spec:
             - --from={{ . }}
             {{- end }}
           env:
+            # As for validators.
+            - { name: MALLOC_MMAP_THRESHOLD_, value: "131072" }
             - name: POD_NAME
               valueFrom: { fieldRef: { fieldPath: metadata.name } }
           ports:

@@ -1,0 +1,28 @@
+// When memory is given back: decided, and done in a real process.
+import { spawnSync } from 'node:child_process';
+import path from 'node:path';
+import { expect, it } from 'vitest';
+import { decideAtRest, LOOK_MS, type Look } from './atRest.js';
+
+const MIB = 1024 * 1024;
+const resting: Look = { coreShare: 0.01, youngBytes: 2 * MIB, oldBytes: 30 * MIB, leastOldBytes: 28 * MIB };
+
+it.each<[string, Partial<Look>, ReturnType<typeof decideAtRest>]>([
+  ['nothing while there is little to gain', {}, { againMs: LOOK_MS.resting }],
+  ['nothing while it works', { coreShare: 0.2, youngBytes: 32 * MIB, oldBytes: 90 * MIB }, { againMs: LOOK_MS.soon }],
+  ['the young generation while it is large', { youngBytes: 32 * MIB }, { collect: 'minor', againMs: LOOK_MS.soon }],
+  ['everything when the rest has grown', { oldBytes: 36 * MIB }, { collect: 'major', againMs: LOOK_MS.soon }],
+  ['never all of a heap so large that the program would stand still for long', { youngBytes: 32 * MIB, oldBytes: 500 * MIB }, { collect: 'minor', againMs: LOOK_MS.soon }],
+])('collects %s', (_, seen, step) => expect(decideAtRest({ ...resting, ...seen })).toEqual(step));
+
+it('a program that has worked holds less once it rests, and ends when it is done', () => {
+  const program = `
+    await import(${JSON.stringify(path.resolve(import.meta.dirname, '../dist/cli/restingMemory.js'))});
+    const held = () => process.memoryUsage().heapTotal;
+    globalThis.work = Array.from({ length: 500_000 }, (_, i) => ({ i, text: 'n' + i }));
+    const most = held();
+    globalThis.work = undefined;
+    const look = setInterval(() => held() < most / 3 && clearInterval(look), 500);`;
+  const { status, stderr } = spawnSync(process.execPath, ['--input-type=module', '-e', program], { encoding: 'utf8', timeout: 90_000 });
+  expect({ status, stderr }).toEqual({ status: 0, stderr: '' });
+}, 100_000);
