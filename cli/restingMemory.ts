@@ -24,7 +24,10 @@ function collect(collection: Collection): void {
   setFlagsFromString('--expose-gc');
   gc ??= runInNewContext('gc') as typeof gc & object;
   if (collection === 'minor') return gc(true);
+  // Else most pages stay, half empty.
+  setFlagsFromString('--compact-on-every-full-gc');
   gc();
+  setFlagsFromString('--no-compact-on-every-full-gc');
   leastOldBytes = heap().oldBytes;
 }
 
