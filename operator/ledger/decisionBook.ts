@@ -1,10 +1,10 @@
 // The certified placement of each pod with its receipt: from blocks as they come, else read from the ledger with its proof.
-import { LRUCache } from 'lru-cache';
 import type { WorkloadDecision } from '../../api/index.js';
 import type { ChainClient } from '../../chain/client/types.js';
 import { stateKeys, type SchedulingDecision } from '../../chain/types.js';
 import type { ReceiptPredicate, Statement } from '../../receipts/types.js';
 import { describeError } from '../../kube/describeError.js';
+import { boundedCache } from '../runtime/boundedCache.js';
 import type { Logger } from '../runtime/logger.js';
 import type { Pod } from '../../kube/kubeObject.js';
 
@@ -19,7 +19,7 @@ interface Placed {
 const WITHOUT: readonly string[] = ['Released', 'Waiting', 'RefusedByPolicy'];
 
 export class DecisionBook {
-  readonly #placed = new LRUCache<string, Placed>({ max: 50_000 });
+  readonly #placed = boundedCache<Placed>(50_000);
 
   constructor(
     private readonly client: ChainClient,

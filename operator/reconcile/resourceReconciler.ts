@@ -1,9 +1,9 @@
 // One pass over a custom resource: gather → decide → apply → report → status. A quiet pass says why and leaves no receipt (docs/adr/0004).
-import { LRUCache } from 'lru-cache';
 import { setCondition, type ConditionInput } from '../../api/conditions.js';
 import type { Condition, ReceiptReference, Resource } from '../../api/index.js';
 import { cutText } from '../../receipts/write/buildStatement.js';
 import type { RefusalMemory, Refused } from '../ledger/refusalMemory.js';
+import { boundedCache } from '../runtime/boundedCache.js';
 import type { PassResult, Reconciler } from '../runtime/controller.js';
 import type { EventInput, EventRecorder } from '../runtime/eventRecorder.js';
 import type { Informer } from '../../kube/informer.js';
@@ -50,7 +50,7 @@ const REASON_BYTES = 1_024;
 const ACTION_BYTES = 512;
 
 export class ResourceReconciler<R extends Resource, Seen> implements Reconciler {
-  readonly #memory = new LRUCache<string, Memory>({ max: 20_000 });
+  readonly #memory = boundedCache<Memory>(20_000);
   readonly #writer: StatusWriter;
   readonly #resource;
 

@@ -1,7 +1,7 @@
 // Writes status through its subresource, only when it differs, and remembers what it wrote so that a status edited by others is noticed.
 import { isDeepStrictEqual } from 'node:util';
-import { LRUCache } from 'lru-cache';
 import type { KubeApi } from '../../kube/kubeApi.js';
+import { boundedCache } from './boundedCache.js';
 import type { KubeObject, ResourceType } from '../../kube/kubeObject.js';
 
 type WithStatus = KubeObject & { status?: object };
@@ -16,7 +16,7 @@ export function mergePatch(old: Record<string, unknown>, wanted: Record<string, 
 
 export class StatusWriter {
   /** By uid; undefined for objects that were not written yet. */
-  readonly #written = new LRUCache<string, object>({ max: 20_000 });
+  readonly #written = boundedCache<object>(20_000);
 
   constructor(
     private readonly api: KubeApi,

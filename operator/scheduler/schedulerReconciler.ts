@@ -10,6 +10,7 @@ import { cutText } from '../../receipts/write/buildStatement.js';
 import type { NodeRegions } from '../enforcement/nodeRegions.js';
 import type { ChainWriter } from '../ledger/chainWriter.js';
 import { LedgerVersion } from '../ledger/ledgerVersion.js';
+import { boundedCache } from '../runtime/boundedCache.js';
 import { Gate } from '../runtime/gate.js';
 import type { PassResult, Reconciler } from '../runtime/controller.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
@@ -76,7 +77,7 @@ const TAKEN_MS = 60_000;
 export class SchedulerReconciler implements Reconciler {
   readonly name = 'Scheduler';
   readonly #bindings = new Gate(BINDINGS_AT_ONCE);
-  readonly #memory = new LRUCache<string, Memory>({ max: 50_000 });
+  readonly #memory = boundedCache<Memory>(50_000);
   readonly #takenVolumes = new LRUCache<string, string>({ max: 10_000, ttl: TAKEN_MS });
   /** From where they are looked for before a pod is placed. */
   readonly #volumes: Pick<KubeApi, 'get'>;
