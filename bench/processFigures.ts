@@ -23,6 +23,12 @@ export function proportionalMiB(pid: number): number {
   return Number(/^Pss:\s+(\d+) kB/m.exec(readFileSync(`/proc/${pid}/smaps_rollup`, 'utf8'))?.[1] ?? 0) / 1024;
 }
 
+/** The part of that which is pages of files with this name, MiB: the kernel's cache of them, which it takes back when memory is short. */
+export function cachedMiB(pid: number, fileName: string): number {
+  const mappings = readFileSync(`/proc/${pid}/smaps`, 'utf8').split(/^(?=[0-9a-f]+-[0-9a-f]+ )/m);
+  return mappings.filter((one) => one.includes(`/${fileName}\n`)).reduce((sum, one) => sum + Number(/^Pss:\s+(\d+) kB/m.exec(one)![1]) / 1024, 0);
+}
+
 /** Seconds of all its threads since it began, in user and system mode. */
 export function processorSeconds(pid: number): number {
   const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');

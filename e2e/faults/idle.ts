@@ -1,6 +1,6 @@
 // What the mainnet costs while nobody asks it anything: processor time and memory, from /proc.
 import { setTimeout as sleep } from 'node:timers/promises';
-import { processorSeconds, proportionalMiB } from '../../bench/processFigures.js';
+import { cachedMiB, processorSeconds, proportionalMiB } from '../../bench/processFigures.js';
 import { OPERATORS, RELAYS, VALIDATORS, validatorName, WEBHOOKS, type Bed } from './bed.js';
 import { Load } from './load.js';
 
@@ -20,6 +20,8 @@ export interface IdleCost {
   percent: number;
   /** Each page once, though several programs share Node's own. */
   memoryMiB: number;
+  /** Of that, pages of the block stores, which grow with the chain. */
+  storesMiB: number;
 }
 
 /** Of the first minute. */
@@ -59,6 +61,6 @@ async function measure(bed: Bed, ms: number): Promise<IdleCost[]> {
   return used().map((cpuSeconds, index) => {
     const [what, programs] = groups[index]!;
     const each = what.startsWith('each') ? programs.length : 1;
-    return { what, percent: (100 * (cpuSeconds - before[index]!)) / seconds / each, memoryMiB: sum(programs, proportionalMiB) / each };
+    return { what, percent: (100 * (cpuSeconds - before[index]!)) / seconds / each, memoryMiB: sum(programs, proportionalMiB) / each, storesMiB: sum(programs, (pid) => cachedMiB(pid, 'data.mdb')) / each };
   });
 }

@@ -9,9 +9,10 @@ const AIM = { leaderMs: 2_000, quorumMs: 2_000, operatorMs: 5_000, idlePercent: 
 const row = (metric: string, unit: string, ours: number, aim: number | null = null): Row => ({ metric, unit, ours, peer: aim, peerName: aim === null ? '' : 'aimed at, at most', better: 'lower' });
 
 function idleRows(when: string, costs: IdleCost[]): Row[] {
-  return Object.entries({ '4 validators': costs[0]!, 'all twelve programs': costs.at(-1)! }).flatMap(([what, { percent, memoryMiB }]) => [
+  return Object.entries({ '4 validators': costs[0]!, 'all twelve programs': costs.at(-1)! }).flatMap(([what, { percent, memoryMiB, storesMiB }]) => [
     row(`idle, ${when}, ${what}`, '% of a core', percent, AIM.idlePercent),
     row(`idle, ${when}, ${what}, memory`, 'MiB', memoryMiB, AIM.memoryMiB),
+    row(`idle, ${when}, ${what}, memory: cached pages of block stores`, 'MiB', storesMiB),
   ]);
 }
 
