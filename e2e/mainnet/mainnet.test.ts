@@ -127,7 +127,7 @@ describe('a mainnet that helm installed', () => {
     const before = Math.max(...(await heights()));
     let mixed = new Set<string>();
     const result = await underLoad('upgrade', async () => {
-      mixed = await mixedDuring(mainnet.kubectl, () => mainnet.chart.upgrade({ image: PRESENT_IMAGE, ...validators(VALIDATORS) }));
+      mixed = await mixedDuring(mainnet.cluster.kubeconfig, () => mainnet.chart.upgrade({ image: PRESENT_IMAGE, ...validators(VALIDATORS) }));
     });
     expect(await mainnet.chart.installed()).not.toBe(`mainnet-${previous.version}`);
     const is = await runningImages(mainnet.kubectl);

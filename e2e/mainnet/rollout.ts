@@ -1,40 +1,45 @@
 // Which image each program of the mainnet runs, and which of them were seen running two at once: what a rolling replacement is.
-import { setTimeout as sleep } from 'node:timers/promises';
+import { Informer } from '../../kube/informer.js';
+import { kubeApiFromFile } from '../../kube/kubeApiFromFile.js';
+import { RESOURCES, type KubeObject } from '../../kube/kubeObject.js';
 import { getJson, type Kubectl } from '../stack/kubectl.js';
 import { NAMESPACE, RELEASE } from './chart.js';
 
-const LOOK_EVERY_MS = 2_000;
+const OURS = `app.kubernetes.io/instance=${RELEASE}`;
 
-interface Pod {
-  metadata: { labels: Record<string, string> };
-  status: { containerStatuses?: { ready: boolean; imageID: string }[] };
+interface Pod extends KubeObject {
+  status: { phase?: string; containerStatuses?: { ready: boolean; imageID: string }[] };
 }
 
-/** Component → digests of the images that its ready containers run. */
-export async function runningImages(kubectl: Kubectl): Promise<Map<string, Set<string>>> {
-  const { items } = (await getJson<{ items: Pod[] }>(kubectl, ['pods', '-n', NAMESPACE, '-l', `app.kubernetes.io/instance=${RELEASE}`, '--field-selector=status.phase=Running']))!;
+function imagesOf(pods: readonly Pod[]): Map<string, Set<string>> {
   const images = new Map<string, Set<string>>();
-  for (const { metadata, status } of items) {
-    const component = metadata.labels['app.kubernetes.io/component']!;
+  for (const { metadata, status } of pods.filter(({ status }) => status.phase === 'Running')) {
+    const component = metadata.labels!['app.kubernetes.io/component']!;
     const ready = (status.containerStatuses ?? []).filter((container) => container.ready).map(({ imageID }) => imageID);
     images.set(component, new Set([...(images.get(component) ?? []), ...ready]));
   }
   return images;
 }
 
-/** Names of the components of which two versions ran side by side at some moment of `work`. */
-export async function mixedDuring(kubectl: Kubectl, work: () => Promise<void>): Promise<Set<string>> {
+/** Component → digests of the images that its ready containers run. */
+export async function runningImages(kubectl: Kubectl): Promise<Map<string, Set<string>>> {
+  return imagesOf((await getJson<{ items: Pod[] }>(kubectl, ['pods', '-n', NAMESPACE, '-l', OURS]))!.items);
+}
+
+/** Names of the components of which two versions ran side by side at some moment of `work`. By a watch: with two replicas that lasts seconds, which looks now and then can miss. */
+export async function mixedDuring(kubeconfig: string, work: () => Promise<void>): Promise<Set<string>> {
   const mixed = new Set<string>();
-  let over = false;
-  const watching = (async () => {
-    while (!over) {
-      // A look that fails sees nothing.
-      const seen = await runningImages(kubectl).catch(() => new Map<string, Set<string>>());
-      for (const [component, images] of seen) if (images.size > 1) mixed.add(component);
-      await sleep(LOOK_EVERY_MS);
-    }
-  })();
-  await work().finally(() => (over = true));
-  await watching;
+  const api = kubeApiFromFile(kubeconfig);
+  const pods = new Informer<Pod>(api, RESOURCES.Pod, console as never, { restarts: { inc: () => undefined } }, { query: { labelSelector: OURS, fieldSelector: `metadata.namespace=${NAMESPACE}` } });
+  pods.onChange(() => {
+    for (const [component, images] of imagesOf(pods.list())) if (images.size > 1) mixed.add(component);
+  });
+  try {
+    await pods.start();
+    await work();
+  } finally {
+    await pods.stop();
+    api.close();
+  }
   return mixed;
 }
