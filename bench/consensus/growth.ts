@@ -22,7 +22,7 @@ function calm(nodes: number): Scenario {
     crashEveryMs: 0,
     partitionEveryMs: 0,
     resizes: false,
-  lingerMs: 0,
+    lingerMs: 0,
     workEveryMs: 20,
     skew: 0,
     storage: 'model',

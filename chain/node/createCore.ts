@@ -11,7 +11,7 @@ import type { ConsensusCore } from './consensusDriver.js';
 
 /**
  * A block of a chain at rest waits so long for the commits of all. Then all have the same certificate, which credits everybody: one report of it does, and nobody
- * has to verify it again. Otherwise each has the first quorum that it saw, and two or three are reported for each height.
+ * has to verify it again. Otherwise each has the first quorum that it saw, and several are reported for each height.
  */
 const LINGER_MS = 50;
 /** By its text: one that only looks so delays its own block. */
