@@ -12,6 +12,11 @@ describe('haltOf', () => {
     expect(haltOf({ now: 1_000 + waited, blockTimeMs: 2_000, lastProgressAt: 1_000, peers: [peer(1)] })).toEqual(expected);
   });
 
+  it('waits for blocks that are held back, and then dates the halt from the last block', () => {
+    const after = (waited: number) => haltOf({ now: 1_000 + waited, blockTimeMs: 2_000, lastProgressAt: 1_000, holdMs: 9_000, peers: [] });
+    expect([after(19_000), after(19_001)]).toEqual([null, { since: 1_000, missing: [] }]);
+  });
+
   it('waits three block times where that is more', () => {
     expect([patienceMs(2_000), patienceMs(5_000)]).toEqual([10_000, 15_000]);
   });

@@ -14,6 +14,8 @@ export interface HaltInput {
   blockTimeMs: number;
   /** When the head was committed here, or this validator started, whichever is later. */
   lastProgressAt: number;
+  /** For so long blocks may be held back on their way here. */
+  holdMs?: number | undefined;
   peers: Heard[];
 }
 
@@ -25,8 +27,8 @@ export function patienceMs(blockTimeMs: number): number {
 }
 
 /** `missing` are those without a link, each since it was heard last. */
-export function haltOf({ now, blockTimeMs, lastProgressAt, peers }: HaltInput): Halt | null {
-  if (now - lastProgressAt <= patienceMs(blockTimeMs)) return null;
+export function haltOf({ now, blockTimeMs, lastProgressAt, holdMs = 0, peers }: HaltInput): Halt | null {
+  if (now - lastProgressAt <= patienceMs(blockTimeMs) + holdMs) return null;
   const missing = peers.filter(({ connected }) => !connected);
   return {
     since: lastProgressAt,

@@ -23,12 +23,14 @@ export interface StatusInput {
   syncing: boolean;
   /** When the head was committed here, or this run began. */
   progressAt: number;
+  /** Of a relay: for so long it lets blocks be held back. */
+  holdMs?: number | undefined;
   mempool: { size: number; bytes: number };
   withheld: NodeStatus['withheld'];
   now: number;
 }
 
-export function nodeStatus({ genesis, set, self, header, round, peers, heightOf, syncing, progressAt, mempool, withheld, now }: StatusInput): NodeStatus {
+export function nodeStatus({ genesis, set, self, header, round, peers, heightOf, syncing, progressAt, holdMs, mempool, withheld, now }: StatusInput): NodeStatus {
   const index = indexIn(set, self.key);
   const connected = new Set(peers.filter((peer) => peer.connected).map((peer) => peer.index));
   const validators = set.validators.map(({ address }, i) => ({
@@ -49,7 +51,7 @@ export function nodeStatus({ genesis, set, self, header, round, peers, heightOf,
     quorum: quorum(set.validators.length, set.quorumPercent),
     peersConnected: connected.size,
     syncing,
-    halted: haltOf({ now, blockTimeMs: genesis.consensus.blockTimeMs, lastProgressAt: progressAt, peers: heard }),
+    halted: haltOf({ now, blockTimeMs: genesis.consensus.blockTimeMs, lastProgressAt: progressAt, holdMs, peers: heard }),
     mempool,
     withheld,
     version: VERSION,
