@@ -18,8 +18,10 @@ export default tseslint.config(
       'max-params': ['error', 5],
       'max-lines': ['error', { max: 450, skipBlankLines: false }],
       'no-restricted-properties': ['error', { object: 'process', property: 'env', message: 'Read the environment in a config.ts and pass it down.' }],
+      '@typescript-eslint/no-restricted-imports': ['error', { name: 'node:http', allowTypeImports: true, message: 'Take it from api/http.ts, which says why.' }],
       eqeqeq: 'error',
     },
   },
   { files: ['**/config.ts', '**/*.test.ts', 'e2e/**', 'bench/**'], rules: { 'no-restricted-properties': 'off' } },
+  { files: ['**/*.test.ts', '**/testing/**', 'e2e/**', 'bench/**'], rules: { '@typescript-eslint/no-restricted-imports': 'off' } },
 );

@@ -1,13 +1,14 @@
 // enc-operator: reconciles the custom resources with the chain, and places and binds pods, while it holds the lease.
 import { randomUUID } from 'node:crypto';
+import { once } from 'node:events';
 import os from 'node:os';
+import { createHealthServer } from '../api/healthServer.js';
 import { createChainClient } from '../chain/client/chainClient.js';
 import { LONG_RUNNING } from '../chain/client/timing.js';
 import { readConfig, type OperatorConfig } from './config.js';
 import { Leadership } from './leadership.js';
 import { runProgram, untilStopped } from './program.js';
 import { describeError } from '../kube/describeError.js';
-import { startHealthServer } from './runtime/healthServer.js';
 import { HolderWatch, reachableAt } from './runtime/holderWatch.js';
 import { kubeApiFor } from '../kube/kubeApiFor.js';
 import { LeaderElection } from './runtime/leaderElection.js';
@@ -46,12 +47,8 @@ async function run(config: OperatorConfig): Promise<number> {
   );
   const leadership = new Leadership(election, { api, connect: () => kubeApiFor(config.kubeconfig), client, genesis: config.genesis, logger, metrics, identity, nodeAccounts: config.nodeAccounts, dns: config.dns });
   let reached = false;
-  const health = await startHealthServer({
-    host: config.metricsHost,
-    port: config.metricsPort,
-    registry: metrics.registry,
-    notReady: () => (reached ? leadership.notReady() : 'the chain is not reached yet'),
-  });
+  const health = createHealthServer({ notReady: () => (reached ? leadership.notReady() : 'the chain is not reached yet'), metrics: () => metrics.registry.metrics() });
+  await once(health.listen(config.metricsPort, config.metricsHost), 'listening');
   const stopping = new AbortController();
   process.once('unhandledRejection', (error) => {
     const { code, message, stack } = describeError(error);
@@ -67,7 +64,7 @@ async function run(config: OperatorConfig): Promise<number> {
   logger.info('stopping', { code });
   await leadership.stop().catch(() => undefined);
   await client.stop();
-  await health.close();
+  health.close().closeAllConnections();
   api.close();
   return code;
 }

@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import type { Server } from 'node:http';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { createHealthServer } from '../api/healthServer.js';
 import { CommanderError } from 'commander';
 import { createChainClient } from '../chain/client/chainClient.js';
 import { LONG_RUNNING } from '../chain/client/timing.js';
@@ -24,7 +25,7 @@ import { createMetrics } from './metrics.js';
 import { PlacementBook } from './placementBook.js';
 import { watchNamespaces } from './namespaces.js';
 import { watchPersonalNames } from './personal/openingSecrets.js';
-import { createApp, createHealthServer, createHttpsServer } from './server.js';
+import { createApp, createHttpsServer } from './server.js';
 import { Turns } from './turns.js';
 import { certificateFor, Upkeep } from './upkeep.js';
 
@@ -71,7 +72,7 @@ async function run(config: WebhookConfig): Promise<void> {
   const api = openApi(config.kubeconfig);
   const client = openChain(config, logger);
   let ready = false;
-  const health = createHealthServer(metrics, () => ready);
+  const health = createHealthServer({ notReady: () => (ready ? undefined : 'the chain is not followed yet'), metrics: () => metrics.registry.metrics() });
   await listen(health, '--metrics-port', config.metricsPort, config.host);
 
   const namespaces = watchNamespaces(api, logger, metrics);

@@ -1,6 +1,5 @@
 // The HTTPS port takes AdmissionReviews and nothing else: whatever else comes gets a 4xx or a closed connection, and the server goes on.
 import { mkdtempSync, rmSync } from 'node:fs';
-import type { Server } from 'node:http';
 import https from 'node:https';
 import { connect, type AddressInfo } from 'node:net';
 import os from 'node:os';
@@ -11,7 +10,7 @@ import { issueCertificate, makeAuthority, type PemPair } from '../e2e/cluster/pk
 import { allowQuietly } from './admission/review.js';
 import { createLogger } from './logger.js';
 import { createMetrics } from './metrics.js';
-import { createApp, createHealthServer, createHttpsServer, MAX_BODY_BYTES } from './server.js';
+import { createApp, createHttpsServer, MAX_BODY_BYTES } from './server.js';
 import { selfMade, type ServingCertificate } from './tls/certificates.js';
 
 const folder = mkdtempSync(path.join(os.tmpdir(), 'enc-webhooks-'));
@@ -25,11 +24,9 @@ const answers = {
 let serving: ServingCertificate;
 let server: https.Server;
 let guarded: https.Server;
-let health: Server;
 let client: PemPair;
-let ready = false;
-const portOf = (of: Server | https.Server) => (of.address() as AddressInfo).port;
-const listen = (of: Server | https.Server) => new Promise<void>((resolve) => of.listen(0, '127.0.0.1', resolve));
+const portOf = (of: https.Server) => (of.address() as AddressInfo).port;
+const listen = (of: https.Server) => new Promise<void>((resolve) => of.listen(0, '127.0.0.1', resolve));
 
 beforeAll(async () => {
   serving = await selfMade(folder, '127.0.0.1', new Date());
@@ -38,11 +35,10 @@ beforeAll(async () => {
   const authority = await makeAuthority('clients');
   client = await issueCertificate(authority, { commonName: 'kube-apiserver', usage: ['client'] });
   guarded = createHttpsServer(app, serving, authority.certificate);
-  health = createHealthServer(metrics, () => ready);
-  await Promise.all([server, guarded, health].map(listen));
+  await Promise.all([server, guarded].map(listen));
 });
 afterAll(() => {
-  for (const one of [server, guarded, health]) {
+  for (const one of [server, guarded]) {
     one.closeAllConnections();
     one.close();
   }
@@ -149,20 +145,9 @@ describe('the HTTPS port', () => {
   });
 });
 
-describe('the port for health and metrics', () => {
-  const get = async (where: string) => {
-    const response = await fetch(`http://127.0.0.1:${portOf(health)}${where}`);
-    return [response.status, await response.text()] as const;
-  };
-  it('says that it lives, whether it is ready, and what it has answered', async () => {
-    expect(await get('/healthz')).toEqual([200, 'ok']);
-    expect((await get('/readyz'))[0]).toBe(503);
-    ready = true;
-    expect((await get('/readyz'))[0]).toBe(200);
-    await send(review);
-    const [, text] = await get('/metrics');
-    expect(text).toMatch(/enc_webhook_answers_total\{resource="pods",operation="CREATE",decision="allowed",code="Green"\} \d+/);
-    expect(text).toMatch(/enc_webhook_malformed_total [1-9]/);
-    expect((await get('/'))[0]).toBe(404);
-  });
+it('counts what it has answered', async () => {
+  await send(review);
+  const text = await metrics.registry.metrics();
+  expect(text).toMatch(/enc_webhook_answers_total\{resource="pods",operation="CREATE",decision="allowed",code="Green"\} \d+/);
+  expect(text).toMatch(/enc_webhook_malformed_total [1-9]/);
 });

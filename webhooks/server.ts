@@ -1,5 +1,4 @@
-// The HTTPS server: two paths that take an AdmissionReview, limits that no input gets past, and a second port for health and metrics.
-import http from 'node:http';
+// The HTTPS server: two paths that take an AdmissionReview, and limits that no input gets past.
 import https from 'node:https';
 import express, { type ErrorRequestHandler, type Express, type Request, type Response } from 'express';
 import { ReviewError, readReview, writeReview, type AdmissionRequest } from './admission/review.js';
@@ -107,14 +106,4 @@ export function createHttpsServer(app: Express, pair: { certificate: string; key
   server.maxConnections = MAX_CONNECTIONS;
   server.on('tlsClientError', (_error, socket) => socket.destroy());
   return server;
-}
-
-/** /healthz: the process lives. /readyz: it can decide. /metrics. */
-export function createHealthServer(metrics: Metrics, ready: () => boolean): http.Server {
-  const app = express().disable('x-powered-by');
-  app.get('/healthz', (_request, response) => void response.send('ok'));
-  app.get('/readyz', (_request, response) => void response.status(ready() ? 200 : 503).send(ready() ? 'ok' : 'the chain is not followed yet'));
-  app.get('/metrics', async (_request, response) => void response.type(metrics.registry.contentType).send(await metrics.registry.metrics()));
-  app.use((_request, response) => void response.status(404).send('not found'));
-  return http.createServer(limits, app);
 }

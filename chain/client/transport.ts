@@ -1,6 +1,7 @@
 // HTTP to one validator: connections kept alive, answers bounded in size and time, errors with a code.
-import http from 'node:http';
+import type { Agent, ClientRequest, IncomingMessage } from 'node:http';
 import https from 'node:https';
+import { http } from '../../api/http.js';
 import { readBody } from '../../api/readBody.js';
 import { parseAnswer } from './parseAnswer.js';
 
@@ -47,7 +48,7 @@ export function reasonIn(body: unknown): string {
 export class Transport {
   readonly #base: URL;
   readonly #client: typeof http | typeof https;
-  readonly #agent: http.Agent;
+  readonly #agent: Agent;
 
   /** Throws TransportError 'BadEndpoint'. */
   constructor(readonly endpoint: string) {
@@ -61,7 +62,7 @@ export class Transport {
   /** Any status is an answer; what is no JSON, too large or too late is a TransportError. */
   async request(request: Request): Promise<Answer> {
     // Not by a signal of its own: listening to one costs much of what a request does.
-    let sent: http.ClientRequest | undefined;
+    let sent: ClientRequest | undefined;
     let late = false;
     const timer = setTimeout(() => {
       late = true;
@@ -87,7 +88,7 @@ export class Transport {
   }
 
   /** Opens a stream; anything but 200 is a TransportError. It ends when the signal is aborted. */
-  async stream(path: string, { timeoutMs, signal, headers }: Required<Pick<Request, 'timeoutMs' | 'signal' | 'headers'>>): Promise<http.IncomingMessage> {
+  async stream(path: string, { timeoutMs, signal, headers }: Required<Pick<Request, 'timeoutMs' | 'signal' | 'headers'>>): Promise<IncomingMessage> {
     const opening = new AbortController();
     const timer = setTimeout(() => opening.abort(), timeoutMs);
     try {
@@ -107,7 +108,7 @@ export class Transport {
     this.#agent.destroy();
   }
 
-  #send(request: Request, begun?: (sent: http.ClientRequest) => void): Promise<http.IncomingMessage> {
+  #send(request: Request, begun?: (sent: ClientRequest) => void): Promise<IncomingMessage> {
     const { method = 'GET', path, body, signal } = request;
     const headers = body === undefined ? request.headers : { 'content-type': 'application/json', 'content-length': Buffer.byteLength(body) };
     return new Promise((resolve, reject) => {
@@ -123,7 +124,7 @@ export class Transport {
   }
 }
 
-const readText = (response: http.IncomingMessage): Promise<string> => readBody(response, MAX_ANSWER_BYTES, () => new TransportError('TooLarge', `the answer is larger than ${MAX_ANSWER_BYTES} bytes`));
+const readText = (response: IncomingMessage): Promise<string> => readBody(response, MAX_ANSWER_BYTES, () => new TransportError('TooLarge', `the answer is larger than ${MAX_ANSWER_BYTES} bytes`));
 
 function parse(text: string, path: string): unknown {
   try {

@@ -1,10 +1,12 @@
 // The validator's metrics and its own small server for them (Prometheus text format), with health and readiness beside.
 import { statfs } from 'node:fs/promises';
-import { createServer, type Server } from 'node:http';
+import type { Server } from 'node:http';
 import { Counter, Gauge, Histogram, Registry } from 'prom-client';
+import { createHealthServer } from '../../api/healthServer.js';
 import type { EvidenceKind } from '../consensus/types.js';
 import type { NodeStatus } from './api/context.js';
 import { NodeError } from './nodeError.js';
+import { whyNotReady } from './nodeStatus.js';
 
 const EVIDENCE: readonly EvidenceKind[] = ['proposal', 'prepare', 'commit', 'roundChange'];
 
@@ -83,19 +85,8 @@ export class NodeMetrics {
 }
 
 /** GET /metrics, /healthz and /readyz. Throws NodeError 'PortInUse'. */
-export async function listenForMetrics(metrics: NodeMetrics, ready: () => boolean, { host, port }: { host: string; port: number }): Promise<Server> {
-  const server = createServer({ headersTimeout: 10_000, requestTimeout: 10_000, connectionsCheckingInterval: 5_000 }, (request, response) => {
-    const answer = (status: number, text: string, type = 'text/plain'): void => void response.writeHead(status, { 'content-type': type }).end(text);
-    if (request.method !== 'GET') return answer(405, 'use GET\n');
-    if (request.url === '/healthz') return answer(200, 'ok\n');
-    if (request.url === '/readyz') return ready() ? answer(200, 'ok\n') : answer(503, 'not ready\n');
-    if (request.url !== '/metrics') return answer(404, 'there are /metrics, /healthz and /readyz\n');
-    void metrics.text().then(
-      (text) => answer(200, text, metrics.registry.contentType),
-      () => answer(500, 'the metrics could not be read\n'),
-    );
-  });
-  server.maxConnections = 64;
+export async function listenForMetrics(metrics: NodeMetrics, status: () => NodeStatus, { host, port }: { host: string; port: number }): Promise<Server> {
+  const server = createHealthServer({ notReady: () => whyNotReady(status()), metrics: () => metrics.text() });
   await new Promise<void>((resolve, reject) => {
     server.once('error', (cause: NodeJS.ErrnoException) => {
       reject(new NodeError('PortInUse', `--metrics-port ${port}: the port on ${host} cannot be opened (${cause.code ?? cause.message}); stop what uses it or choose another`, { cause }));

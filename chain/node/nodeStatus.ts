@@ -65,6 +65,13 @@ export function nodeStatus({ genesis, set, self, header, round, peers, heightOf,
 export const isReady = ({ height, halted, syncing, peersConnected, validators }: NodeStatus): boolean =>
   height > 0 && !syncing && (!halted || (peersConnected > 0 && validators.every(({ lastHeight }) => (lastHeight ?? 0) <= height)));
 
+/** Undefined when it is ready. */
+export function whyNotReady(status: NodeStatus): string | undefined {
+  if (isReady(status)) return undefined;
+  if (status.height === 0) return 'no block is final yet';
+  return status.syncing ? 'catching up with the other validators' : 'no block comes here, and others are ahead or out of reach; see /v1/status';
+}
+
 /** No block comes here, but the others may go on: one of them has a later block, or a quorum of them is out of reach. A node that only follows cannot tell. */
 export const isCutOff = ({ height, halted, index, quorum: needed = Infinity, validators }: NodeStatus): boolean =>
   halted !== null && (index === null || halted.missing.length >= needed || validators.some(({ lastHeight }) => (lastHeight ?? 0) > height));

@@ -32,7 +32,7 @@ import type { Logger } from './logger.js';
 import { Mempool } from './mempool.js';
 import { listenForMetrics, NodeMetrics } from './metrics.js';
 import { keyUsedElsewhere, NodeError, reasonOf } from './nodeError.js';
-import { isReady, nodeStatus } from './nodeStatus.js';
+import { nodeStatus } from './nodeStatus.js';
 import { OwnReports } from './ownReports.js';
 import { Pace } from './pace.js';
 import { PeerDialogue } from './peerDialogue.js';
@@ -287,7 +287,7 @@ export class Validator {
     // The core knows its height before anybody can send it anything.
     this.#driver.start();
     this.#servers.push(await listen(apiListener(this.#apiContext()), { ...api, flag: '--api-port' }));
-    this.#servers.push(await listenForMetrics(this.metrics, () => isReady(this.status()), metrics));
+    this.#servers.push(await listenForMetrics(this.metrics, () => this.status(), metrics));
     await this.#mesh.start();
   }
 

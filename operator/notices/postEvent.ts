@@ -1,8 +1,8 @@
 // Sends one CloudEvent by POST, to nowhere that only this program's own machine can reach. Redirects are not followed, and of the answer only the status is read.
 import dns from 'node:dns';
-import http from 'node:http';
 import https from 'node:https';
 import type { LookupFunction } from 'node:net';
+import { http } from '../../api/http.js';
 import { isForbiddenAddress, recipientFault } from '../../api/noticeRecipient.js';
 
 export type PostEvent = (to: string, event: object) => Promise<void>;

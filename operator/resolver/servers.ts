@@ -1,8 +1,9 @@
 // The resolver's servers: DNS over UDP and TCP, and HTTP with the whole decision.
 import dgram from 'node:dgram';
-import http from 'node:http';
+import type { Server } from 'node:http';
 import net from 'node:net';
 import { decode, encode, streamEncode, type Packet } from 'dns-packet';
+import { http } from '../../api/http.js';
 import { dnsAnswer, overUdp } from './dnsAnswer.js';
 import type { ServiceTable } from './serviceTable.js';
 
@@ -67,7 +68,7 @@ async function listening(server: net.Server, host: string, port: number): Promis
 const KEEP_ALIVE_MS = 60_000;
 
 /** GET /v1/services, GET /v1/services/{namespace}/{name}; /healthz, /readyz. */
-export async function startHttpServer(table: ServiceTable, host: string, port: number): Promise<http.Server> {
+export async function startHttpServer(table: ServiceTable, host: string, port: number): Promise<Server> {
   const server = http.createServer({ keepAliveTimeout: KEEP_ALIVE_MS }, ({ method, url = '/' }, answer) => {
     const send = (status: number, body: unknown) => answer.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body));
     if (method !== 'GET') return send(405, { error: { code: 'MethodNotAllowed', message: 'use GET' } });

@@ -1,6 +1,7 @@
 // The court's HTTP server: the routes' table on express, its OpenAPI document, and every error mapped in one place.
-import { createServer, type Server } from 'node:http';
+import type { Server } from 'node:http';
 import express, { type Express, type NextFunction, type Request, type Response } from 'express';
+import { http } from '../../api/http.js';
 import { HeldBytes } from '../../api/heldBytes.js';
 import { CourtError, courtErrorOf } from './courtError.js';
 import { courtRoutes, type CourtContext, type CourtRoute } from './routes.js';
@@ -66,7 +67,7 @@ function openApi(routes: CourtRoute[]): object {
 
 /** Throws CourtError 'Unavailable' naming the port when it cannot be opened. */
 export async function listen(app: Express, host: string, port: number): Promise<Server> {
-  const server = createServer({ headersTimeout: 10_000, requestTimeout: 30_000, keepAliveTimeout: KEEP_ALIVE_MS }, app);
+  const server = http.createServer({ headersTimeout: 10_000, requestTimeout: 30_000, keepAliveTimeout: KEEP_ALIVE_MS }, app);
   server.maxConnections = 1_024;
   await new Promise<void>((resolve, reject) => {
     server.once('error', (cause: NodeJS.ErrnoException) => reject(new CourtError('Unavailable', `--court-api-port ${port}: cannot be opened (${cause.code}); stop what uses it or choose another`, 'court-api-port', { cause })));

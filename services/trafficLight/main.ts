@@ -1,8 +1,9 @@
 #!/usr/bin/env node
 // The traffic light: wires chain, decisions and HTTP together (the plan: traffic-light start).
-import http from 'node:http';
+import type { Server } from 'node:http';
 import { CommanderError } from 'commander';
 import winston from 'winston';
+import { http } from '../../api/http.js';
 import { createChainClient } from '../../chain/client/chainClient.js';
 import { LONG_RUNNING } from '../../chain/client/timing.js';
 import { ChainError } from '../../chain/client/chainError.js';
@@ -26,7 +27,7 @@ async function reachable(url: string | undefined): Promise<string> {
   return answer?.ok ? 'answers' : 'does not answer';
 }
 
-function listen(server: http.Server, { dashboardPort, host }: TrafficLightConfig): Promise<void> {
+function listen(server: Server, { dashboardPort, host }: TrafficLightConfig): Promise<void> {
   return new Promise((resolve, reject) => {
     server.once('error', (error: NodeJS.ErrnoException) => reject(new Error(`--dashboard-port ${dashboardPort}: ${error.code === 'EADDRINUSE' ? `the port is in use on ${host}; stop what uses it or choose another` : error.message}`)));
     server.listen(dashboardPort, host, resolve);

@@ -1,6 +1,7 @@
 // The validator's HTTP API: the routes' table on express, with limits, and errors mapped in one place.
-import { createServer, type RequestListener, type Server } from 'node:http';
+import type { RequestListener, Server } from 'node:http';
 import express, { type ErrorRequestHandler, type Express, type RequestHandler } from 'express';
+import { http } from '../../../api/http.js';
 import { HeldBytes } from '../../../api/heldBytes.js';
 import { NodeError } from '../nodeError.js';
 import { ApiError, errorAnswer } from './apiError.js';
@@ -114,7 +115,7 @@ function answerError(context: ApiContext): ErrorRequestHandler {
 /** Listens on the address. Throws NodeError 'PortInUse' naming `flag`. */
 export async function listen(listener: RequestListener, { host, port, flag }: { host: string; port: number; flag: string }): Promise<Server> {
   const timeouts = { headersTimeout: HEADERS_TIMEOUT_MS, requestTimeout: REQUEST_TIMEOUT_MS, keepAliveTimeout: KEEP_ALIVE_MS };
-  const server = createServer({ ...timeouts, connectionsCheckingInterval: CHECK_TIMEOUTS_EVERY_MS }, listener);
+  const server = http.createServer({ ...timeouts, connectionsCheckingInterval: CHECK_TIMEOUTS_EVERY_MS }, listener);
   server.maxConnections = MAX_CONNECTIONS;
   await new Promise<void>((resolve, reject) => {
     server.once('error', (cause: NodeJS.ErrnoException) => {

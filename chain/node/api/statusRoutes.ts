@@ -1,6 +1,6 @@
 // GET /v1/status, /v1/halt, /v1/genesis, /healthz, /readyz.
 import { ApiError } from './apiError.js';
-import { isReady } from '../nodeStatus.js';
+import { whyNotReady } from '../nodeStatus.js';
 import type { ApiContext } from './context.js';
 import type { Route } from './route.js';
 
@@ -41,9 +41,9 @@ export function statusRoutes(context: ApiContext): Route[] {
       answer: { type: 'object' },
       handle: () => {
         const status = context.status();
-        const { height, syncing } = status;
-        if (!isReady(status)) throw new ApiError('NotYet', height === 0 ? 'no block is final yet' : syncing ? 'catching up with the other validators' : 'no block comes here, and others are ahead or out of reach; see /v1/status');
-        return { ok: true, height };
+        const why = whyNotReady(status);
+        if (why !== undefined) throw new ApiError('NotYet', why);
+        return { ok: true, height: status.height };
       },
     },
   ];

@@ -22,7 +22,7 @@ import { patienceMs } from '../haltWatch.js';
 import type { Logger } from '../logger.js';
 import { listenForMetrics, NodeMetrics } from '../metrics.js';
 import { NodeError } from '../nodeError.js';
-import { isReady, nodeStatus } from '../nodeStatus.js';
+import { nodeStatus } from '../nodeStatus.js';
 import { fetchSnapshot } from '../snapshot/fetchSnapshot.js';
 import { httpSource } from '../snapshot/httpSource.js';
 import { adoptInstalled, installSnapshot } from '../snapshot/installSnapshot.js';
@@ -90,7 +90,7 @@ export class Relay {
       await this.#openChain(files);
       const listener = forwardSigned(this.#pool, DEFAULT_TIMING.requestMs, apiListener(this.#context()));
       this.#servers.push(await listen(listener, { ...api, flag: '--api-port' }));
-      this.#servers.push(await listenForMetrics(this.#metrics, () => this.#isReady(), metrics));
+      this.#servers.push(await listenForMetrics(this.#metrics, () => this.status(), metrics));
     } catch (error) {
       await this.stop();
       throw error;
@@ -161,10 +161,6 @@ export class Relay {
       withheld: { count: 0, oldest: [] },
       now: Date.now(),
     });
-  }
-
-  #isReady(): boolean {
-    return isReady(this.status());
   }
 
   /** What one that is honest says at least, as far as so many answer. Rejects with TransportError when nobody does. */

@@ -1,7 +1,8 @@
 // A pod's part in the ceremony: it makes its key on its own volume, shows the public side, and takes the published genesis only if its own key is in it. A relay has no key and takes it as it is.
 import { existsSync } from 'node:fs';
-import { createServer, type Server } from 'node:http';
+import type { Server } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { http } from '../../../api/http.js';
 import type { KubeApi } from '../../../kube/kubeApi.js';
 import { KubeError } from '../../../kube/kubeError.js';
 import { homeFiles } from '../../../chain/node/config.js';
@@ -80,7 +81,7 @@ async function awaitGenesis(api: KubeApi, place: Place, chainId: string, timeout
 
 function show(identity: PublicIdentity, port: number): Promise<Server> {
   const body = identityBytes(identity);
-  const server = createServer({ requestTimeout: REQUEST_MS, headersTimeout: REQUEST_MS, maxHeaderSize: 8_192 }, (request, response) => {
+  const server = http.createServer({ requestTimeout: REQUEST_MS, headersTimeout: REQUEST_MS, maxHeaderSize: 8_192 }, (request, response) => {
     const found = request.method === 'GET' && request.url === IDENTITY_PATH;
     response.writeHead(found ? 200 : 404, { 'content-type': 'application/json' }).end(found ? body : '{}');
   });

@@ -1,0 +1,40 @@
+// What the kubelet and Prometheus ask a program: /healthz, /readyz and /metrics. Without a web framework: at rest, probes are much of what a program does.
+import type { Server } from 'node:http';
+import { Registry } from 'prom-client';
+import { http } from './http.js';
+
+export interface Health {
+  /** Undefined when ready, else what is missing. */
+  notReady(): string | undefined;
+  /** In Prometheus' text format. */
+  metrics(): Promise<string>;
+}
+
+const REQUEST_MS = 5_000;
+const MAX_HEADER_BYTES = 16 * 1024;
+const MAX_CONNECTIONS = 1_024;
+
+/** Not listening yet. Any other path is 404, any method but GET and HEAD 405. */
+export function createHealthServer(health: Health): Server {
+  const server = http.createServer({ requestTimeout: REQUEST_MS, headersTimeout: REQUEST_MS, maxHeaderSize: MAX_HEADER_BYTES }, ({ method, url = '' }, response) => {
+    const send = (status: number, body: string, type = 'text/plain; charset=utf-8'): void => void response.writeHead(status, { 'content-type': type }).end(body);
+    if (method !== 'GET' && method !== 'HEAD') return send(405, 'use GET\n');
+    switch (url.split('?')[0]) {
+      case '/healthz':
+        return send(200, 'ok\n');
+      case '/readyz': {
+        const why = health.notReady();
+        return why === undefined ? send(200, 'ok\n') : send(503, `${why}\n`);
+      }
+      case '/metrics':
+        return void health.metrics().then(
+          (text) => send(200, text, Registry.PROMETHEUS_CONTENT_TYPE),
+          () => send(500, 'the metrics could not be collected\n'),
+        );
+      default:
+        return send(404, 'there are /healthz, /readyz and /metrics\n');
+    }
+  });
+  server.maxConnections = MAX_CONNECTIONS;
+  return server;
+}
