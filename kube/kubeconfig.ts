@@ -1,11 +1,15 @@
 // A kubeconfig's current context: where its API server is, and as whom it is asked.
 import { readFile } from 'node:fs/promises';
 import type { RequestOptions } from 'node:https';
+import { createRequire } from 'node:module';
 import path from 'node:path';
 import type { KubeConfig } from '@kubernetes/client-node';
-import { parse } from 'yaml';
+import type * as Yaml from 'yaml';
 import type { KubeAccess } from './kubeApi.js';
 import { KubeError } from './kubeError.js';
+
+/** Loaded when it is needed: a program in a pod reads no kubeconfig. */
+const yaml = () => createRequire(import.meta.url)('yaml') as typeof Yaml;
 
 interface Cluster {
   server?: string;
@@ -56,7 +60,7 @@ const filled = <T extends object>(part: T | undefined): Partial<T> => Object.fro
 
 function currentContext(text: string): { context: { namespace?: string }; cluster: Cluster; user: User } {
   try {
-    const { clusters, contexts, users, 'current-context': current } = (parse(text) as Kubeconfig | null) ?? {};
+    const { clusters, contexts, users, 'current-context': current } = (yaml().parse(text) as Kubeconfig | null) ?? {};
     const context = contexts?.find(({ name }) => name === current)?.context ?? {};
     const cluster = clusters?.find(({ name }) => name === context.cluster)?.cluster;
     return { context, cluster: filled(cluster), user: filled(users?.find(({ name }) => name === context.user)?.user) };
