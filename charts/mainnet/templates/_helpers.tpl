@@ -105,17 +105,25 @@ runAsNonRoot: true
 capabilities: { drop: [ALL] }
 {{- end }}
 
-{{/* The name of a port: that the process lives. On a busy machine it may take minutes to start, or to answer: what is killed then starts again and keeps the machine busy. */}}
-{{- define "mainnet.alive" -}}
+{{/*
+The name of a port: that the process is ready, and that it lives. On a busy machine it may take minutes to start, or to answer: what is killed then
+starts again and keeps the machine busy. Probes are much of what a program at rest does, so they are few (docs/faults.md#idle-cost).
+*/}}
+{{- define "mainnet.probes" -}}
+readinessProbe:
+  httpGet: { path: /readyz, port: {{ . }} }
+  periodSeconds: 5
+  timeoutSeconds: 4
+  failureThreshold: 2
 startupProbe:
   httpGet: { path: /healthz, port: {{ . }} }
   periodSeconds: 1
   failureThreshold: 300
 livenessProbe:
   httpGet: { path: /healthz, port: {{ . }} }
-  periodSeconds: 10
-  timeoutSeconds: 10
-  failureThreshold: 18
+  periodSeconds: 30
+  timeoutSeconds: 30
+  failureThreshold: 6
 {{- end }}
 
 {{/* {root, values, component, affinity}: where pods may run. Those of a component that is named are kept apart; affinity: what the chart itself asks for otherwise */}}

@@ -49,11 +49,7 @@ spec:
             - {{ printf "--cluster-dns=%s" (merge (dict "namespace" (include "mainnet.dnsNamespace" . | fromJson)) .Values.networkPolicies.dns | toJson) | quote }}
           ports:
             - { name: metrics, containerPort: {{ .Values.ports.operatorMetrics }} }
-          readinessProbe:
-            httpGet: { path: /readyz, port: metrics }
-            periodSeconds: 2
-            timeoutSeconds: 3
-          {{- include "mainnet.alive" "metrics" | nindent 10 }}
+          {{- include "mainnet.probes" "metrics" | nindent 10 }}
           resources: {{- toYaml .Values.operator.resources | nindent 12 }}
           securityContext: {{- include "mainnet.containerSecurity" . | nindent 12 }}
           volumeMounts:

@@ -58,11 +58,7 @@ spec:
           ports:
             - { name: api, containerPort: {{ .Values.ports.api }} }
             - { name: metrics, containerPort: {{ .Values.ports.metrics }} }
-          readinessProbe:
-            httpGet: { path: /readyz, port: metrics }
-            periodSeconds: 2
-            timeoutSeconds: 3
-          {{- include "mainnet.alive" "metrics" | nindent 10 }}
+          {{- include "mainnet.probes" "metrics" | nindent 10 }}
           resources: {{- toYaml .Values.relays.resources | nindent 12 }}
           securityContext: {{- include "mainnet.containerSecurity" . | nindent 12 }}
           volumeMounts:

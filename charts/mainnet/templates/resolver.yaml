@@ -47,11 +47,7 @@ spec:
           ports:
             - { name: dns, containerPort: 21153, protocol: UDP }
             - { name: http, containerPort: 21154 }
-          readinessProbe:
-            httpGet: { path: /readyz, port: http }
-            periodSeconds: 2
-            timeoutSeconds: 3
-          {{- include "mainnet.alive" "http" | nindent 10 }}
+          {{- include "mainnet.probes" "http" | nindent 10 }}
           resources: {{- toYaml .Values.resolver.resources | nindent 12 }}
           securityContext: {{- include "mainnet.containerSecurity" . | nindent 12 }}
           volumeMounts:

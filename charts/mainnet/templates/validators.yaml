@@ -63,12 +63,8 @@ spec:
             - { name: api, containerPort: {{ .Values.ports.api }} }
             - { name: metrics, containerPort: {{ .Values.ports.metrics }} }
             - { name: peer, containerPort: {{ .Values.ports.peer }} }
-          # In sync with the others: what an update waits for.
-          readinessProbe:
-            httpGet: { path: /readyz, port: api }
-            periodSeconds: 2
-            timeoutSeconds: 3
-          {{- include "mainnet.alive" "api" | nindent 10 }}
+          # Ready means in sync with the others: what an update waits for.
+          {{- include "mainnet.probes" "metrics" | nindent 10 }}
           resources: {{- toYaml .Values.validators.resources | nindent 12 }}
           securityContext: {{- include "mainnet.containerSecurity" . | nindent 12 }}
           volumeMounts:
