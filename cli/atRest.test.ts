@@ -5,20 +5,21 @@ import { expect, it } from 'vitest';
 import { decideAtRest, LOOK_MS, type Look } from './atRest.js';
 
 const MIB = 1024 * 1024;
-const resting: Look = { coreShare: 0.01, youngBytes: 2 * MIB, oldBytes: 30 * MIB, leastOldBytes: 28 * MIB };
+const resting: Look = { coreShare: 0.01, youngBytes: 2 * MIB, oldBytes: 30 * MIB, ownBytes: 45 * MIB, leastOwnBytes: 40 * MIB };
 
 it.each<[string, Partial<Look>, ReturnType<typeof decideAtRest>]>([
   ['nothing while there is little to gain', {}, { againMs: LOOK_MS.resting }],
-  ['nothing while it works', { coreShare: 0.2, youngBytes: 32 * MIB, oldBytes: 90 * MIB }, { againMs: LOOK_MS.soon }],
+  ['nothing while it works', { coreShare: 0.2, youngBytes: 32 * MIB, ownBytes: 150 * MIB }, { againMs: LOOK_MS.soon }],
   ['the young generation while it is large', { youngBytes: 32 * MIB }, { collect: 'minor', againMs: LOOK_MS.soon }],
-  ['everything when the rest has grown', { oldBytes: 36 * MIB }, { collect: 'major', againMs: LOOK_MS.soon }],
-  ['never all of a heap so large that the program would stand still for long', { youngBytes: 32 * MIB, oldBytes: 500 * MIB }, { collect: 'minor', againMs: LOOK_MS.soon }],
+  ['everything when the program has grown, though the heap says nothing of it', { ownBytes: 48 * MIB }, { collect: 'major', againMs: LOOK_MS.soon }],
+  ['never all of a heap so large that the program would stand still for long', { youngBytes: 32 * MIB, oldBytes: 500 * MIB, ownBytes: 550 * MIB }, { collect: 'minor', againMs: LOOK_MS.soon }],
 ])('collects %s', (_, seen, step) => expect(decideAtRest({ ...resting, ...seen })).toEqual(step));
 
-it('a program that has worked holds less once it rests, and ends when it is done', () => {
+it('a program that has worked gives memory back to the system once it rests, and ends when it is done', () => {
   const program = `
     await import(${JSON.stringify(path.resolve(import.meta.dirname, '../dist/cli/restingMemory.js'))});
-    const held = () => process.memoryUsage().heapTotal;
+    const before = process.memoryUsage.rss();
+    const held = () => process.memoryUsage.rss() - before;
     globalThis.work = Array.from({ length: 500_000 }, (_, i) => ({ i, text: 'n' + i }));
     const most = held();
     globalThis.work = undefined;

@@ -1,11 +1,11 @@
-// When a program collects its garbage without need, to give memory back. V8 keeps what it took under load, 32 MiB for young objects alone, until it next has to collect: at rest, for many minutes.
+// When a program collects its garbage without need, to give memory back. V8 keeps what it took under load, 32 MiB or more for young objects alone, until it next has to collect: at rest, for many minutes.
 const MIB = 1024 * 1024;
 
 /** Of one core: less is rest. A validator that makes empty blocks takes a third of it. */
 const RESTING_SHARE = 0.03;
 /** V8 shrinks the young generation to less, at a collection before which little was allocated: so the first one after work may not do. */
 const SMALL_YOUNG_BYTES = 6 * MIB;
-const WORTH_BYTES = 8 * MIB;
+const WORTH_BYTES = 6 * MIB;
 /** The program stands still during a full collection, the longer the more it holds; a larger heap is left to V8, which works beside the program. */
 const MOST_OLD_BYTES = 128 * MIB;
 
@@ -17,15 +17,17 @@ export interface Look {
   /** Pages of the young generation, and of all else in the heap. */
   youngBytes: number;
   oldBytes: number;
-  /** The least `oldBytes` since the last full collection here. */
-  leastOldBytes: number;
+  /** Resident and no file's. That has the pages too which V8 has emptied and keeps, and of which it says nothing. */
+  ownBytes: number;
+  /** The least `ownBytes` since the last full collection here. */
+  leastOwnBytes: number;
 }
 
 /** `minor`: of the young generation; `major`: of everything. */
 export type Collection = 'minor' | 'major';
 
-export function decideAtRest({ coreShare, youngBytes, oldBytes, leastOldBytes }: Look): { collect?: Collection; againMs: number } {
+export function decideAtRest({ coreShare, youngBytes, oldBytes, ownBytes, leastOwnBytes }: Look): { collect?: Collection; againMs: number } {
   if (coreShare >= RESTING_SHARE) return { againMs: LOOK_MS.soon };
-  if (oldBytes - leastOldBytes >= WORTH_BYTES && oldBytes <= MOST_OLD_BYTES) return { collect: 'major', againMs: LOOK_MS.soon };
+  if (ownBytes - leastOwnBytes >= WORTH_BYTES && oldBytes <= MOST_OLD_BYTES) return { collect: 'major', againMs: LOOK_MS.soon };
   return youngBytes > SMALL_YOUNG_BYTES ? { collect: 'minor', againMs: LOOK_MS.soon } : { againMs: LOOK_MS.resting };
 }

@@ -1,7 +1,8 @@
 // Has a program that runs for long give memory back once it rests. Imported before the program itself: V8 reads the first flag once, when it first thinks of collecting.
+import { readFileSync } from 'node:fs';
 import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import { decideAtRest, LOOK_MS, type Collection } from './atRest.js';
+import { decideAtRest, LOOK_MS, type Collection, type Look } from './atRest.js';
 
 /** After 8 s, its default, V8 takes the pauses between blocks for rest and collects everything three times, to give memory back. */
 const REST_MS = 600_000;
@@ -11,13 +12,22 @@ setFlagsFromString(`--gc-memory-reducer-start-delay-ms=${REST_MS}`);
 setFlagsFromString('--no-parallel-scavenge');
 setFlagsFromString('--no-concurrent-array-buffer-sweeping');
 
-let gc: ((minor?: true) => void) | undefined;
-let leastOldBytes = 0;
+/** From V8 12 on (Node.js 22), only a collection of last resort gives emptied pages back. Older ones take any options for a minor collection. */
+const MAJOR = parseInt(process.versions.v8) >= 12 ? [{ type: 'major', execution: 'sync', flavor: 'last-resort' }] : [];
 
-function heap(): { youngBytes: number; oldBytes: number } {
+let gc: ((...options: unknown[]) => void) | undefined;
+let leastOwnBytes = 0;
+
+function ownBytes(): number {
+  // Mapped pages of a block store are resident too, and no collection frees them.
+  const kib = process.platform === 'linux' ? /^RssAnon:\s+(\d+)/m.exec(readFileSync('/proc/self/status', 'latin1'))?.[1] : undefined;
+  return kib === undefined ? process.memoryUsage.rss() : Number(kib) * 1024;
+}
+
+function held(): Pick<Look, 'youngBytes' | 'oldBytes' | 'ownBytes'> {
   const spaces = getHeapSpaceStatistics();
   const youngBytes = spaces.find(({ space_name }) => space_name === 'new_space')?.physical_space_size ?? 0;
-  return { youngBytes, oldBytes: spaces.reduce((sum, { physical_space_size }) => sum + physical_space_size, -youngBytes) };
+  return { youngBytes, oldBytes: spaces.reduce((sum, { physical_space_size }) => sum + physical_space_size, -youngBytes), ownBytes: ownBytes() };
 }
 
 function collect(collection: Collection): void {
@@ -26,18 +36,19 @@ function collect(collection: Collection): void {
   if (collection === 'minor') return gc(true);
   // Else most pages stay, half empty.
   setFlagsFromString('--compact-on-every-full-gc');
-  gc();
+  gc(...MAJOR);
   setFlagsFromString('--no-compact-on-every-full-gc');
-  leastOldBytes = heap().oldBytes;
+  // Pages are given back beside the program: the next look tells what stays.
+  leastOwnBytes = Infinity;
 }
 
 function lookAfter(ms: number): void {
   const before = process.cpuUsage();
   const look = (): void => {
     const { user, system } = process.cpuUsage(before);
-    const held = heap();
-    leastOldBytes = Math.min(leastOldBytes, held.oldBytes);
-    const step = decideAtRest({ coreShare: (user + system) / 1_000 / ms, ...held, leastOldBytes });
+    const now = held();
+    leastOwnBytes = Math.min(leastOwnBytes, now.ownBytes);
+    const step = decideAtRest({ coreShare: (user + system) / 1_000 / ms, ...now, leastOwnBytes });
     if (step.collect) collect(step.collect);
     lookAfter(step.againMs);
   };
