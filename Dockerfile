@@ -8,7 +8,7 @@ WORKDIR /src
 COPY package.json package-lock.json ./
 RUN npm ci --no-audit --no-fund
 COPY . .
-RUN npx tsc -p . && npm sbom --sbom-format cyclonedx --omit dev --package-lock-only > sbom.json && node dist/scripts/image-sbom.js sbom.json > sbom.cdx.json \
+RUN npx tsc -p . && node dist/scripts/bundle-programs.js && npm sbom --sbom-format cyclonedx --omit dev --package-lock-only > sbom.json && node dist/scripts/image-sbom.js sbom.json > sbom.cdx.json \
  && npm prune --omit=dev --no-audit --no-fund \
  && find node_modules -name '*.map' -delete -o -name '*.d.ts' -delete -o -name '*.musl.node' -delete -o -name '*.bare' -delete \
  && find node_modules/sodium-native/prebuilds -type f ! -path "*/linux-$(node -p process.arch)/*" -delete

@@ -3,14 +3,14 @@ import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'n
 import path from 'node:path';
 import { checkout } from '../../stack/layout.js';
 import { ClusterError } from '../clusterError.js';
+import { bundlePrograms } from './bundle.js';
 import { imageArchive } from './dockerArchive.js';
-import { sharedLibraries, withLibraries } from './hostFiles.js';
+import { installedInUsr, sharedLibraries, withLibraries } from './hostFiles.js';
 import type { TarFile } from './tar.js';
 
 export const MAINNET_IMAGE = 'enc.local/mainnet:1';
 /** The same as in the Dockerfile: nobody on the host. */
 const USER = 65_532;
-const NODE = 'usr/bin/node';
 /** The story and what it waits with are what helm test runs. */
 export const PROGRAM_FOLDERS = ['api', 'chain', 'cli', 'crypto', 'e2e/stack', 'e2e/story', 'kube', 'operator', 'policy', 'receipts', 'services', 'webhooks'];
 const EXAMPLES = 'examples';
@@ -74,8 +74,11 @@ export async function mainnetImage({ reference = MAINNET_IMAGE, native = true, s
     .flatMap(({ folder }) => filesUnder(path.join(root, folder), `app/${folder}`));
   const natives = modules.filter(({ name }) => name.endsWith('.node')).map(({ name }) => path.join(root, name.slice('app/'.length)));
   const libraries = (await Promise.all(natives.map(sharedLibraries))).flat();
-  const system = (await withLibraries([node, ...new Set(libraries)])).map((file) => (file.name === node.slice(1) ? { ...file, name: NODE } : file));
-  const program = PROGRAM_FOLDERS.filter((folder) => existsSync(path.join(dist, folder))).flatMap((folder) => filesUnder(path.join(dist, folder), `app/dist/${folder}`));
+  const system = installedInUsr(await withLibraries([node, ...new Set(libraries)]), node, 'node');
+  const compiled = PROGRAM_FOLDERS.filter((folder) => existsSync(path.join(dist, folder))).flatMap((folder) => filesUnder(path.join(dist, folder), `app/dist/${folder}`));
+  // An earlier version runs as it was compiled.
+  const bundled = root === checkout ? [...(await bundlePrograms(dist))].map(([name, code]) => ({ name: `app/dist/${name}`, content: Buffer.from(code), mode: 0o755 })) : [];
+  const program = new Map([...compiled, ...bundled].map((file) => [file.name, file])).values();
   const own: TarFile[] = [
     { name: 'app/package.json', content: readFileSync(path.join(root, 'package.json')) },
     { name: 'app/sbom.cdx.json', content: sbom },
@@ -84,7 +87,7 @@ export async function mainnetImage({ reference = MAINNET_IMAGE, native = true, s
   return imageArchive(
     {
       reference,
-      entrypoint: [`/${NODE}`, '/app/dist/cli/bpci.js'],
+      entrypoint: ['/usr/bin/node', '/app/dist/cli/bpci.js'],
       user: `${USER}:${USER}`,
       labels: { 'org.opencontainers.image.title': 'enc-cluster mainnet', 'org.opencontainers.image.licenses': 'Apache-2.0' },
     },

@@ -1,0 +1,32 @@
+// The programs of the chart's pods, each from a few files instead of up to a thousand: they start sooner and hold less memory (ADR 26).
+import path from 'node:path';
+import { rolldown } from 'rolldown';
+
+const PROGRAMS = ['cli/bpci', 'cli/enc-cluster'];
+/** Found in node_modules when a program runs, as is whatever it loads by createRequire: one is native, the other only for kubeconfigs with plugins. */
+const EXTERNAL = ['lmdb', '@kubernetes/client-node'];
+
+/** Of what is compiled in `dist`; by their names there. The programs' own files are among them, and take the place of the compiled ones. Rejects on whatever the bundler warns of. */
+export async function bundlePrograms(dist: string): Promise<Map<string, string>> {
+  const bundle = await rolldown({
+    input: Object.fromEntries(PROGRAMS.map((name) => [name, path.join(dist, `${name}.js`)])),
+    platform: 'node',
+    external: EXTERNAL,
+    onLog: (level, log, handle) => handle(level === 'warn' ? 'error' : level, log),
+    experimental: { attachDebugInfo: 'none' },
+  });
+  try {
+    const { output } = await bundle.generate({
+      // As deep as cli/bpci/start.js, which finds the program by its own place.
+      chunkFileNames: 'cli/chunks/[name].js',
+      // Names reach messages, and those are in receipts: all validators must have the same, bundled or not.
+      keepNames: true,
+      comments: false,
+      // V8 keeps all source text, with two bytes for each character if one is beyond Latin-1.
+      charset: 'ascii',
+    });
+    return new Map(output.flatMap((file) => (file.type === 'chunk' ? [[file.fileName, file.code]] : [])));
+  } finally {
+    await bundle.close();
+  }
+}
