@@ -2,7 +2,7 @@
 SHELL := /bin/bash
 .SHELLFLAGS := -euo pipefail -c
 .DEFAULT_GOAL := help
-.PHONY: help up down story resolver test test-unit test-integration test-e2e lint verify generate sim model bench bench-consensus bench-consensus-growth bench-ledger bench-admission bench-policy bench-scan bench-scheduling bench-receipts bench-faults soak clean build image e2e lint-chart audit fuzz
+.PHONY: help up down story resolver test test-unit test-integration test-e2e lint verify generate sim model bench bench-consensus bench-consensus-growth bench-ledger bench-admission bench-policy bench-scan bench-scheduling bench-receipts bench-faults bench-idle soak clean build image e2e lint-chart audit fuzz
 
 INSTALLED := node_modules/.package-lock.json
 VALIDATORS ?= 4
@@ -108,6 +108,9 @@ soak: build ## four validators under load and random kill -9, then their own dat
 
 bench-faults: build ## the whole product under load and faults, then checked independently: make bench-faults SECONDS=240 SETTLE=no SEED=1
 	node dist/e2e/faults/main.js $(or $(SECONDS),240) $(or $(SETTLE),yes) $(SEED)
+
+bench-idle: build ## what the chart's pods cost at rest on kind, as kubectl top shows it: make bench-idle MINUTES=15
+	CLUSTER=$${CLUSTER:-kind} node dist/bench/idle/main.js $(MINUTES)
 
 clean: ## remove build output (not the cache, not .enc)
 	rm -rf dist coverage

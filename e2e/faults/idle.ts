@@ -4,15 +4,18 @@ import { cachedMiB, processorSeconds, proportionalMiB } from '../../bench/proces
 import { OPERATORS, RELAYS, VALIDATORS, validatorName, WEBHOOKS, type Bed } from './bed.js';
 import { Load } from './load.js';
 
+/** Of the whole mainnet, at most. */
+export const IDLE_AIM = { percent: 5, memoryMiB: 600 } as const;
+
 const MINUTE_MS = 60_000;
 /** Starting costs time that idling does not. */
-const STARTED_AFTER_MS = 15_000;
+export const STARTED_AFTER_MS = 15_000;
 /** Until V8 has compiled what every block needs; blocks at rest take half an hour to be as many. */
-const WORK_MS = 2 * MINUTE_MS;
-/** From the start of the programs: after ten minutes they give memory back (cli/restingMemory.ts). */
+export const WORK_MS = 2 * MINUTE_MS;
+/** From the start of the programs. */
 const SETTLED_AFTER_MS = 11 * MINUTE_MS;
 /** Whatever is done now and then is done once in so long. */
-const ROUND_MS = 5 * MINUTE_MS;
+export const ROUND_MS = 5 * MINUTE_MS;
 
 export interface IdleCost {
   what: string;

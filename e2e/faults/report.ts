@@ -1,17 +1,17 @@
 // Prints what a run of faults gave, beside what is aimed at, and writes bench/results/faults.json.
 import { median, table, writeResults, type Row } from '../../bench/results.js';
 import type { Checked } from './checker/check.js';
-import type { IdleCost } from './idle.js';
+import { IDLE_AIM, type IdleCost } from './idle.js';
 import type { Run } from './run.js';
 
-const AIM = { leaderMs: 2_000, quorumMs: 2_000, operatorMs: 5_000, idlePercent: 5, memoryMiB: 600 };
+const AIM = { leaderMs: 2_000, quorumMs: 2_000, operatorMs: 5_000 };
 
 const row = (metric: string, unit: string, ours: number, aim: number | null = null): Row => ({ metric, unit, ours, peer: aim, peerName: aim === null ? '' : 'aimed at, at most', better: 'lower' });
 
 function idleRows(when: string, costs: IdleCost[]): Row[] {
   return Object.entries({ '4 validators': costs[0]!, 'all twelve programs': costs.at(-1)! }).flatMap(([what, { percent, memoryMiB, storesMiB }]) => [
-    row(`idle, ${when}, ${what}`, '% of a core', percent, AIM.idlePercent),
-    row(`idle, ${when}, ${what}, memory`, 'MiB', memoryMiB, AIM.memoryMiB),
+    row(`idle, ${when}, ${what}`, '% of a core', percent, IDLE_AIM.percent),
+    row(`idle, ${when}, ${what}, memory`, 'MiB', memoryMiB, IDLE_AIM.memoryMiB),
     row(`idle, ${when}, ${what}, memory: cached pages of block stores`, 'MiB', storesMiB),
   ]);
 }

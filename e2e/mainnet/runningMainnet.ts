@@ -40,8 +40,8 @@ interface NodeObject {
 
 export const mainnetStateDir = path.join(checkout, '.enc', 'mainnet-e2e');
 
-/** `E2E_KEEP=1` leaves the cluster up. Installs the previous version's chart and programs; images of both are on the nodes. */
-export async function startMainnet(validators: number, previous: PreviousVersion): Promise<RunningMainnet> {
+/** `E2E_KEEP=1` leaves the cluster up. With `previous`, installs its chart and programs; images of both versions are on the nodes. */
+export async function startMainnet(validators: number, previous?: PreviousVersion): Promise<RunningMainnet> {
   const stateDir = mainnetStateDir;
   const layout = layoutOf({ stateDir, validators, portOffset: PORT_OFFSET });
   const log = (line: string) => console.log(`    ${line}`);
@@ -56,15 +56,15 @@ export async function startMainnet(validators: number, previous: PreviousVersion
     // A local cluster keeps its objects when it goes down: an earlier run's release would be in the way.
     const cluster = await provider.up({ nodes: realNodesOnly(), realNode: true, services: true, fresh: true });
     const kubectl = kubectlFor(cluster.kubeconfig, cluster.binDir);
-    const image = { ...PRESENT_IMAGE, tag: previous.version };
+    const image = previous ? { ...PRESENT_IMAGE, tag: previous.version } : PRESENT_IMAGE;
     await loadProgram(cluster, PRESENT_IMAGE);
-    await loadProgram(cluster, image, previous.root);
+    if (previous) await loadProgram(cluster, image, previous.root);
     const installed = await Chart.open(cluster, stateDir);
     await makeNamespace(kubectl);
     const values = { ...(await valuesFor(kubectl, cluster, layout)), validators: { replicas: validators }, image };
     forwards = new PortForwards(cluster, layout.endpoints);
     const mainnet = { layout, cluster, kubectl, chart: installed, stop };
-    const firstBlockMs = await untilFirstBlock(mainnet, () => installed.install(values, previous.chart));
+    const firstBlockMs = await untilFirstBlock(mainnet, () => installed.install(values, previous?.chart));
     await waitForBelievedWebhooks(kubectl);
     return { ...mainnet, firstBlockMs };
   } catch (error) {
