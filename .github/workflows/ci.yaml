@@ -6,10 +6,12 @@ jobs:
   verify:
     runs-on: ubuntu-24.04
     timeout-minutes: 45
+    # The oldest that is supported for development, and the image's.
+    strategy: { matrix: { node: [20, 24] } }
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
-        with: { node-version: 20, cache: npm }
+        with: { node-version: '${{ matrix.node }}', cache: npm }
       - uses: actions/setup-go@v5
         with: { go-version: '1.26' }
       - run: make verify lint-chart audit
@@ -22,7 +24,7 @@ jobs:
       - uses: actions/checkout@v4
         with: { fetch-depth: 0 }
       - uses: actions/setup-node@v4
-        with: { node-version: 20, cache: npm }
+        with: { node-version: 24, cache: npm }
       - uses: actions/setup-go@v5
         with: { go-version: '1.26' }
       # The runner's Docker and kind's published node image; its own CNI enforces NetworkPolicies.
