@@ -27,3 +27,13 @@ it('a program that has worked gives memory back to the system once it rests, and
   const { status, stderr } = spawnSync(process.execPath, ['--input-type=module', '-e', program], { encoding: 'utf8', timeout: 90_000 });
   expect({ status, stderr }).toEqual({ status: 0, stderr: '' });
 }, 100_000);
+
+it('a program goes on that has no file descriptor left when it looks', () => {
+  const program = `
+    import { openSync } from 'node:fs';
+    await import(${JSON.stringify(path.resolve(import.meta.dirname, '../dist/cli/restingMemory.js'))});
+    try { for (;;) openSync('/dev/null'); } catch {}
+    setTimeout(() => undefined, ${LOOK_MS.soon + 500});`;
+  const { status, stderr } = spawnSync('sh', ['-c', 'ulimit -n 128; exec "$@"', 'sh', process.execPath, '--input-type=module', '-e', program], { encoding: 'utf8', timeout: 90_000 });
+  expect({ status, stderr }).toEqual({ status: 0, stderr: '' });
+}, 100_000);

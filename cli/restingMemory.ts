@@ -19,9 +19,14 @@ let gc: ((...options: unknown[]) => void) | undefined;
 let leastOwnBytes = 0;
 
 function ownBytes(): number {
-  // Mapped pages of a block store are resident too, and no collection frees them.
-  const kib = process.platform === 'linux' ? /^RssAnon:\s+(\d+)/m.exec(readFileSync('/proc/self/status', 'latin1'))?.[1] : undefined;
-  return kib === undefined ? process.memoryUsage.rss() : Number(kib) * 1024;
+  try {
+    // Mapped pages of a block store are resident too, and no collection frees them.
+    const kib = process.platform === 'linux' ? /^RssAnon:\s+(\d+)/m.exec(readFileSync('/proc/self/status', 'latin1'))?.[1] : undefined;
+    return kib === undefined ? process.memoryUsage.rss() : Number(kib) * 1024;
+  } catch {
+    // No file descriptor is free, as under a flood of connections: that is no reason to end, nor to collect.
+    return leastOwnBytes;
+  }
 }
 
 function held(): Pick<Look, 'youngBytes' | 'oldBytes' | 'ownBytes'> {
