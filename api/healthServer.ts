@@ -11,12 +11,15 @@ export interface Health {
 }
 
 const REQUEST_MS = 5_000;
-const MAX_HEADER_BYTES = 16 * 1024;
+const CHECK_EVERY_MS = 5_000;
+const MAX_HEADER_BYTES = 8 * 1024;
+/** Not few: whoever holds them all fails the liveness probe. */
 const MAX_CONNECTIONS = 1_024;
 
-/** Not listening yet. Any other path is 404, any method but GET and HEAD 405. */
-export function createHealthServer(health: Health): Server {
-  const server = http.createServer({ requestTimeout: REQUEST_MS, headersTimeout: REQUEST_MS, maxHeaderSize: MAX_HEADER_BYTES }, ({ method, url = '' }, response) => {
+/** Not listening yet. Any other path is 404, any method but GET and HEAD 405. `checkEveryMs`: how often connections are closed whose request is late. */
+export function createHealthServer(health: Health, checkEveryMs = CHECK_EVERY_MS): Server {
+  const limits = { requestTimeout: REQUEST_MS, headersTimeout: REQUEST_MS, connectionsCheckingInterval: checkEveryMs, maxHeaderSize: MAX_HEADER_BYTES };
+  const server = http.createServer(limits, ({ method, url = '' }, response) => {
     const send = (status: number, body: string, type = 'text/plain; charset=utf-8'): void => void response.writeHead(status, { 'content-type': type }).end(body);
     if (method !== 'GET' && method !== 'HEAD') return send(405, 'use GET\n');
     switch (url.split('?')[0]) {

@@ -20,6 +20,8 @@ import { startWithPatience } from './startWithPatience.js';
 const GATHER_MS = 150;
 /** Whoever stands by sees that much later that the leader is gone. */
 const LOOK_MS = 250;
+/** The operator that stands by keeps a silent connection to the health port, and makes a new one whenever that is closed. */
+const SILENT_CONNECTION_MS = 30_000;
 
 /** Resolves with the exit code when it was asked to stop or cannot go on. */
 async function run(config: OperatorConfig): Promise<number> {
@@ -47,7 +49,7 @@ async function run(config: OperatorConfig): Promise<number> {
   );
   const leadership = new Leadership(election, { api, connect: () => kubeApiFor(config.kubeconfig), client, genesis: config.genesis, logger, metrics, identity, nodeAccounts: config.nodeAccounts, dns: config.dns });
   let reached = false;
-  const health = createHealthServer({ notReady: () => (reached ? leadership.notReady() : 'the chain is not reached yet'), metrics: () => metrics.registry.metrics() });
+  const health = createHealthServer({ notReady: () => (reached ? leadership.notReady() : 'the chain is not reached yet'), metrics: () => metrics.registry.metrics() }, SILENT_CONNECTION_MS);
   await once(health.listen(config.metricsPort, config.metricsHost), 'listening');
   const stopping = new AbortController();
   process.once('unhandledRejection', (error) => {

@@ -12,7 +12,7 @@ const MINUTE_MS = 60_000;
 export const STARTED_AFTER_MS = 15_000;
 /** Until V8 has compiled what every block needs; blocks at rest take half an hour to be as many. */
 export const WORK_MS = 2 * MINUTE_MS;
-/** From the start of the programs. */
+/** From the start of the programs: after ten minutes they give memory back (cli/restingMemory.ts). */
 const SETTLED_AFTER_MS = 11 * MINUTE_MS;
 /** Whatever is done now and then is done once in so long. */
 export const ROUND_MS = 5 * MINUTE_MS;
