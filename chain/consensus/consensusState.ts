@@ -156,6 +156,12 @@ export function isProposer(state: ConsensusState<unknown>): boolean {
   return state.self !== null && proposerOf(state.height, state.round, sizeOf(state)) === state.self;
 }
 
+/** What is kept of one validator's messages at this height, the signed parts alone. */
+export function votesOf({ proposals, prepares, commits, roundChanges }: ConsensusState<unknown>, validator: number): Signed[] {
+  const kept = [...proposals.values(), ...roundChanges.values(), ...[...prepares.values(), ...commits.values()].flatMap((votes) => votes.get(validator) ?? [])];
+  return kept.filter(({ from }) => from === validator).map(({ from, payload, signature }) => ({ from, payload, signature }));
+}
+
 /** The block of that digest when any message brought it. */
 export function blockOf<B>(state: ConsensusState<B>, digest: string): { block: B } | undefined {
   if (state.prepared?.digest === digest) return state.prepared;

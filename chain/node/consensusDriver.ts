@@ -20,6 +20,7 @@ const KEPT_EXECUTIONS = 8;
 export interface ConsensusCore {
   readonly round: number;
   awaitedProposal(): AwaitedProposal | undefined;
+  votesOf(validator: number): Signed[];
   step(event: Event<Block>): Effect<Block>[];
 }
 export interface VoteStore {
@@ -33,7 +34,7 @@ export interface VoteStore {
 export interface DriverHooks {
   /** This validator's index in a set; null when it is no member, and only follows. */
   selfIn(set: ValidatorSet): number | null;
-  /** Resolves when a vote on this height can count; false when others have made it final. */
+  /** Resolves when a vote on this height can count; false when others have made it final, or hold votes of this validator there that it has forgotten. */
   mayVote(height: number): Promise<boolean>;
   /** Whether the link with this member of the set was lost. One that is yet to come, as after a start, was not. */
   isGone(validator: number): boolean;

@@ -1,4 +1,5 @@
 // The consensus core with this validator's keys, configuration and the votes of its last run.
+import { votesOf } from '../consensus/consensusState.js';
 import { awaitedProposal } from '../consensus/rounds.js';
 import { createSigning } from '../consensus/signing.js';
 import { restore, step } from '../consensus/step.js';
@@ -33,6 +34,7 @@ export function createCore({ genesis, keys }: Pick<NodeConfig, 'genesis' | 'keys
       return state.round;
     },
     awaitedProposal: () => awaitedProposal(state),
+    votesOf: (validator) => votesOf(state, validator),
     step: (event) => {
       const next = step(state, event);
       state = next.state;

@@ -21,6 +21,7 @@ function start(sizes: number[], character?: string, unsendable?: Error) {
   const dialogue = new PeerDialogue(store, new SnapshotFiles('/nowhere'), {
     heard: () => undefined,
     consensus: () => heard.push('consensus'),
+    yourVotes: (votes) => heard.push(`yourVotes ${votes.length}`),
     compact: (_, __, leaves) => heard.push(`compact ${leaves.length}`),
     getBodies: (from, leaves) => heard.push(`getBodies ${from} ${leaves.length}`),
     bodies: (_, list) => heard.push(`bodies ${list.length}`),
@@ -102,6 +103,7 @@ describe('PeerDialogue', () => {
   it.each([
     ['status', encodePeerMessage('status', { height: 7 }), 'status 1 7'],
     ['transactions', encodePeerMessage('transactions', { transactions: ['{}'] }), 'transactions 1'],
+    ['its own votes', encodePeerMessage('yourVotes', { votes: [{ from: 0, payload: { type: 'prepare', height: 1, round: 0, digest: '00'.repeat(32) }, signature: '00'.repeat(64) }] }), 'yourVotes 1'],
     ['a compact message', encodePeerMessage('compact', { message: {}, leaves: ['00'.repeat(32)] }), 'compact 1'],
     ['a request for bodies', encodePeerMessage('getBodies', { leaves: ['00'.repeat(32)] }), 'getBodies 1 1'],
     ['bodies', encodePeerMessage('bodies', { transactions: ['{}'] }), 'bodies 1'],

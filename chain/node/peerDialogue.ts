@@ -1,6 +1,7 @@
 // Answers what other validators send over their links, beside their votes: heights, transactions, requests for blocks.
 import type { Cosignature } from './cosigner.js';
 import { utf8 } from '../../crypto/encoding.js';
+import type { Signed } from '../consensus/types.js';
 import { LinkError } from './links/linkError.js';
 import { decodePeerMessage, encodePeerMessage, type PeerMessage, type PeerMessages, type SyncBlock } from './peerMessages.js';
 import type { SnapshotFiles } from './snapshot/snapshotFiles.js';
@@ -15,6 +16,7 @@ export interface DialogueHooks {
   /** Of consensus, as it came and before `consensus`: when it came is measured. */
   heard(from: number, message: unknown): void;
   consensus(from: number, message: unknown): void;
+  yourVotes(votes: Signed[]): void;
   compact(from: number, message: unknown, leaves: string[]): void;
   getBodies(from: number, leaves: string[]): void;
   bodies(from: number, transactions: string[]): void;
@@ -70,6 +72,8 @@ export class PeerDialogue {
       case 'consensus':
         this.hooks.heard(from, message.message);
         return this.hooks.consensus(from, message.message);
+      case 'yourVotes':
+        return this.hooks.yourVotes(message.votes);
       case 'compact':
         return this.hooks.compact(from, message.message, message.leaves);
       case 'getBodies':

@@ -3,6 +3,8 @@ import { fromUtf8, utf8 } from '../../crypto/encoding.js';
 import { blockHeaderShape, certificateShape } from '../../receipts/chainShapes.js';
 import { array, hex, integer, json, literal, object, ShapeError, text, type Shape } from '../../receipts/shape.js';
 import type { BlockHeader, Certificate } from '../../receipts/types.js';
+import { signedShape } from '../consensus/messageShapes.js';
+import type { Signed } from '../consensus/types.js';
 import type { Cosignature } from './cosigner.js';
 import { LinkError } from './links/linkError.js';
 import { MAX_DEPTH } from './snapshot/manifest.js';
@@ -10,6 +12,8 @@ import { MAX_DEPTH } from './snapshot/manifest.js';
 const MAX_TRANSACTION_BYTES = 256 * 1024;
 const MAX_TRANSACTIONS = 20_000;
 const MAX_SYNC_BLOCKS = 64;
+/** More than the core keeps of one validator. */
+const MAX_VOTES = 64;
 
 /** A final block as it is sent for catching up: statements follow from executing it. */
 export interface SyncBlock {
@@ -23,7 +27,9 @@ export interface PeerMessages {
   status: { height: number };
   /** A signed message of the consensus core; the core checks it. */
   consensus: { message: unknown };
-  /** The same with a block: its header in the message, its transactions as leaf hashes, hex. */
+  /** The receiver's own votes at the sender's height, first on a new link: it may have forgotten them. */
+  yourVotes: { votes: Signed[] };
+  /** A message of the core with a block: its header in the message, its transactions as leaf hashes, hex. */
   compact: { message: unknown; leaves: string[] };
   /** Asks for transactions of a block that came compact. */
   getBodies: { leaves: string[] };
@@ -63,6 +69,7 @@ const hashes = (min: number) => array(hex(32), min, MAX_TRANSACTIONS);
 const shapes: { [T in PeerMessageType]: Shape<PeerMessages[T]> } = {
   status: object({ type, height: integer() }),
   consensus: object({ type, message: json }),
+  yourVotes: object({ type, votes: array(signedShape, 1, MAX_VOTES) }),
   compact: object({ type, message: json, leaves: hashes(0) }),
   getBodies: object({ type, leaves: hashes(1) }),
   bodies: object({ type, transactions: array(raw, 1, MAX_TRANSACTIONS) }),

@@ -12,7 +12,6 @@ import type { Block } from '../types.js';
 import type { ApiContext, NodeStatus } from './api/context.js';
 import { receiptBundle } from './api/receiptRoutes.js';
 import { apiListener, closeServer, listen } from './api/server.js';
-import { ClockWatch } from './clockWatch.js';
 import { CompactBlocks } from './compactBlocks.js';
 import { ChainState, type ExecutedBlock } from './chainState.js';
 import { homeFiles, type NodeConfig } from './config.js';
@@ -20,6 +19,7 @@ import { ConsensusDriver, type ConsensusCore } from './consensusDriver.js';
 import { Cosigner } from './cosigner.js';
 import { createCore } from './createCore.js';
 import { failedLinks } from './failedLinks.js';
+import { ForgottenVotes } from './forgottenVotes.js';
 import { Gossip } from './gossip.js';
 import { stateHalt } from './haltStatement.js';
 import { indexIn } from './indexIn.js';
@@ -33,6 +33,7 @@ import { Mempool } from './mempool.js';
 import { listenForMetrics, NodeMetrics } from './metrics.js';
 import { keyUsedElsewhere, NodeError, reasonOf } from './nodeError.js';
 import { nodeStatus } from './nodeStatus.js';
+import { othersFaults } from './othersFaults.js';
 import { OwnReports } from './ownReports.js';
 import { Pace } from './pace.js';
 import { PeerDialogue } from './peerDialogue.js';
@@ -79,6 +80,7 @@ export class Validator {
   #snapshots!: SnapshotService;
   #core!: ConsensusCore;
   #driver!: ConsensusDriver;
+  #forgotten!: ForgottenVotes<Block>;
   #intake!: Intake;
   #mempoolLog!: MempoolLog;
   #gossip!: Gossip;
@@ -147,6 +149,7 @@ export class Validator {
     this.#logs.push(votes);
     refuseRolledBack(files.votes, votes, this.#chain.store.votes);
     if (this.#chain.height + 1 < votes.since) this.hooks.logger.warn('this node only follows until it is where it has voted before', { code: 'VotesForgotten', height: votes.since });
+    this.#forgotten = new ForgottenVotes({ chainId: genesis.chainId, publicKey: keys.ed25519.publicKey }, votes, this.hooks);
     const mempool = await MempoolLog.open(files.mempool);
     this.#mempoolLog = mempool.log;
     this.#logs.push(mempool.log);
@@ -177,12 +180,13 @@ export class Validator {
   }
 
   #driverHooks(): ConstructorParameters<typeof ConsensusDriver>[4] {
-    const { logger } = this.hooks;
-    const clocks = new ClockWatch(logger, this.metrics);
-    const nameOf = (index: number) => this.#set.validators[index]?.address;
+    const selfIn = (set: ValidatorSet) => indexIn(set, this.config.keys.ed25519.publicKey);
     return {
-      selfIn: (set) => indexIn(set, this.config.keys.ed25519.publicKey),
-      mayVote: (height) => this.#sync.others.mayVote(height, this.#chain.setAt(height).set, (set) => this.#roster.others(set)),
+      selfIn,
+      mayVote: async (height) => {
+        const { set } = this.#chain.setAt(height);
+        return (await this.#sync.others.mayVote(height, set, () => this.#roster.others(set))) && this.#forgotten.mayVote(height, selfIn(set)!);
+      },
       isGone: (index) => this.#mesh.isGone(this.#roster.numberIn(this.#set, index) ?? -1),
       encode: (message) => this.#compact.encode(message),
       broadcast: (channel, message) => this.#mesh.broadcast(channel, message),
@@ -191,14 +195,7 @@ export class Validator {
       hasWork: () => this.#pace.hasWork(),
       committed: (...committed) => this.#committed(...committed),
       proposed: (digest) => this.#reports.levels.proposed(digest),
-      timed: (proposer, aheadMs) => clocks.proposed(nameOf(proposer)!, aheadMs),
-      invalidProposal: (height, round, reason) => logger.warn('a proposal was refused', { code: 'InvalidProposal', peer: nameOf(proposerOf(height, round, this.#set.validators.length)), height, round, reason }),
-      faultyProposer: (proposal) => this.#reports.faultyProposer(proposal),
-      evidence: (kind, first, second) => {
-        this.metrics.evidence.inc({ kind });
-        logger.error('a validator signed conflicting messages', { code: 'Evidence', kind, validator: nameOf(first.from), first, second });
-        this.#reports.contradiction(first, second);
-      },
+      ...othersFaults(this.hooks.logger, this.metrics, this.#reports, () => this.#set),
       failed: (error) => this.#messageFailed(error),
       fatal: (error) => this.#fatal(error),
     };
@@ -229,6 +226,7 @@ export class Validator {
         if (height > (this.#sync.heightOf(from) ?? 0)) this.#learned(from, height);
         this.#driver.message(FIRST_LINK + from, message);
       },
+      yourVotes: (votes) => this.#forgotten.shown(votes, this.#chain.height + 1),
       compact: (from, message, leaves) => this.#compact.received(from, message, leaves),
       getBodies: (from, leaves) => this.#compact.answer(from, leaves),
       bodies: (from, transactions) => this.#compact.bodies(from, transactions),
@@ -304,9 +302,12 @@ export class Validator {
 
   #peerCame(from: number): void {
     this.hooks.logger.info('a validator is connected', { peer: this.#roster.nameOf(from) });
+    const index = this.#roster.indexIn(this.#set, from);
+    const votes = this.#core.votesOf(index);
+    // Before anything that tells it this validator's height, after which it may vote.
+    if (votes.length > 0) this.#mesh.send(from, 'votes', encodePeerMessage('yourVotes', { votes }));
     this.#mesh.send(from, 'bulk', encodePeerMessage('status', { height: this.#chain.height }));
     this.#gossip.greet(from, this.#pool.own().map(({ id }) => id));
-    const index = this.#roster.indexIn(this.#set, from);
     if (index >= 0) this.#driver.peerConnected(index);
   }
 
