@@ -14,7 +14,7 @@ import { registrationFor, type Registration } from './registry.js';
 /** Codes with which validators refuse a verdict because their policies moved on meanwhile. */
 const POLICY_RACE = new Set(['VerdictMismatch', 'UnknownPolicyHeight', 'StalePolicyHeight']);
 /** Codes that blame what the request holds, which trying again does not change. */
-const UNRECORDABLE = new Set(['Malformed', 'TooLarge', 'AdmissionConflict']);
+const UNRECORDABLE = new Set(['Malformed', 'TooLarge', 'TooNew', 'AdmissionConflict']);
 const ATTEMPTS = 2;
 const RACE_PATIENCE_MS = 2_000;
 const LOOK_EVERY_MS = 20;

@@ -1,4 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest';
+import type { PodFacts } from '../../policy/types.js';
 import { signInstruction } from '../client/instructions.js';
 import type { Payloads } from '../types.js';
 import { checkTransaction } from './checkTransaction.js';
@@ -97,6 +98,8 @@ describe('a transaction of a form that protocol version 2 brought', () => {
   const measured = { cpuMillis: 1, memoryBytes: 1, storageBytes: 1, pods: 1 };
   const dispute = { ...samplePayloads['case.open'](), category: 'Governance', respondent: '', remedy: 'AnnulProposal', subject: `proposal/${'0'.repeat(64)}`, amount: 0 } as const;
   const instruction = () => signInstruction(chain.genesis.chainId, { type: 'proposal.submit', payload: proposal, serial: 1 }, keyOf('bank'));
+  const spread = { topologyKey: 'rack', maxSkew: 1, minDomains: 1, hard: true, selector: {}, nodeTaintsPolicy: 'Honor' } as const;
+  const verdictOn = (pod: Partial<PodFacts>) => chain.verdict(chain.facts('a', { pod: { ...chain.facts('a').pod!, ...pod } }));
   const ofVersion2: [name: string, sign: () => string][] = [
     ['a vote on roles', () => chain.sign('operator', 'proposal.submit', proposal)],
     ['the same, carried', () => chain.sign('operator', 'instruction.carry', instruction())],
@@ -107,6 +110,7 @@ describe('a transaction of a form that protocol version 2 brought', () => {
     ['a report of devices', () => chain.sign('operator', 'node.report', nodeReport('eu-1', { allocatable: { ...measured, extended: {} } }))],
     ['a node with more than 16 kinds of devices', () => chain.sign('node-operator', 'node.commit', nodeCommit('eu-3', { extended: Object.fromEntries(Array.from({ length: 17 }, (_, index) => [`example.com/d${index}`, 1])) }))],
     ['where the volumes of a pod can be used', () => chain.sign('operator', 'placement.request', { ...samplePayloads['placement.request'](), volumes: [[{ matchExpressions: [] }]] })],
+    ['a spread that honours taints', () => chain.sign('webhook', 'admission.verdict', verdictOn({ constraints: { spread: [spread] } }))],
     ['an invalid block that was proposed', () => chain.sign('operator', 'evidence.proposal', samplePayloads['evidence.proposal']())],
     ['the name of a tenant', () => chain.sign('operator', 'tenant.assign', samplePayloads['tenant.assign']())],
   ];

@@ -44,6 +44,27 @@ describe('required terms', () => {
   });
 });
 
+describe('the node policies of a spread', () => {
+  const web = { app: 'web' };
+  const taints = [{ key: 'node.kubernetes.io/unschedulable', effect: 'NoSchedule' as const }];
+  const spread = (policies: object) => ({ topologyKey: ZONE, maxSkew: 1, minDomains: 1, hard: true, selector: { matchLabels: web }, ...policies });
+  const [honour, ignore] = [{ nodeTaintsPolicy: 'Honor' }, { nodeAffinityPolicy: 'Ignore' }];
+  const onlyA = { nodeSelector: { [ZONE]: 'a' } };
+
+  it.each<[string, object[], object, string | null]>([
+    ['a tainted zone counts as empty', [{}], {}, null],
+    ['unless taints are honoured', [honour], {}, 'a1'],
+    ['by every constraint', [honour, {}], {}, null],
+    ['and it counts for a pod that tolerates them', [honour], { tolerations: [{ operator: 'Exists' }] }, 'b1'],
+    ['a zone that the pod does not select does not count', [{}], onlyA, 'a1'],
+    ['unless its selector is ignored', [ignore], onlyA, null],
+    ['and then its taints can be honoured', [{ ...ignore, ...honour }], onlyA, 'a1'],
+  ])('%s', (_name, policies, pod, node) => {
+    const facts = asking({ spread: policies.map(spread) }, { labels: web, ...pod });
+    expect(place([zoned('a1', 'a'), zoned('b1', 'b', { taints })], set, facts, { ...others(on('a1', web)), version: 2 }).node).toBe(node);
+  });
+});
+
 describe.each([1, 2])('by version %i of the rules', (version) => {
   const isNew = version === 2;
   const web = { app: 'web' };

@@ -25,6 +25,10 @@ export interface SpreadConstraint {
   /** A preference when false. */
   hard: boolean;
   selector: LabelSelector;
+  /** Nodes outside the pod's nodeSelector and required node affinity count too. */
+  nodeAffinityPolicy?: 'Ignore';
+  /** Nodes with a taint that the pod does not tolerate do not count. */
+  nodeTaintsPolicy?: 'Honor';
 }
 export interface PodConstraints {
   preferredNodes?: WeightedNodeTerm[];

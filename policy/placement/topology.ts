@@ -5,6 +5,7 @@ import { hostPortsOf, portsTaken } from './hostPorts.js';
 import { affinityHolds, selectorHolds } from './nodeAffinity.js';
 import { nodeLabel } from './nodeLabel.js';
 import type { PlacedPod, PodConstraints, PodTerm, SpreadConstraint, WeightedPodTerm } from './podConstraints.js';
+import { untolerated } from './tolerates.js';
 
 type Identity = Pick<PlacedPod, 'namespace' | 'labels'>;
 
@@ -60,11 +61,13 @@ export interface Surroundings {
 type Pod = NonNullable<AdmissionFacts['pod']>;
 type Nodes = ReadonlyMap<string, LedgerNode>;
 
-/** Nodes whose places count, and those whose pods do (kube-scheduler: nodeAffinityPolicy Honor). */
-function spreadOver(pod: Pod, spread: readonly SpreadConstraint[], nodes: Nodes, isPlace: Surroundings['isPlace']): { eligible: LedgerNode[]; counted: Nodes } {
-  const matching = [...nodes.values()].filter((node) => selectorHolds(pod.nodeSelector, node) && affinityHolds(pod.requiredNodeAffinity, node));
+/** Nodes whose places count, and those whose pods do (kube-scheduler: matchNodeInclusionPolicies). */
+function spreadOver(pod: Pod, { nodeAffinityPolicy, nodeTaintsPolicy }: SpreadConstraint, nodes: Nodes, isPlace: Surroundings['isPlace']): { eligible: LedgerNode[]; counted: Nodes } {
+  const isSelected = (node: LedgerNode) => nodeAffinityPolicy === 'Ignore' || (selectorHolds(pod.nodeSelector, node) && affinityHolds(pod.requiredNodeAffinity, node));
+  const isTolerated = (node: LedgerNode) => nodeTaintsPolicy !== 'Honor' || untolerated(pod.tolerations, node.taints) === undefined;
+  const matching = [...nodes.values()].filter((node) => isSelected(node) && isTolerated(node));
   if (!isPlace) return { eligible: matching, counted: nodes };
-  const keys = spread.flatMap(({ hard, topologyKey }) => (hard ? [topologyKey] : []));
+  const keys = pod.constraints!.spread!.flatMap(({ hard, topologyKey }) => (hard ? [topologyKey] : []));
   const eligible = matching.filter((node) => keys.every((key) => nodeLabel(node, key) !== undefined) && isPlace(node));
   return { eligible, counted: new Map(eligible.map((node) => [node.name, node])) };
 }
@@ -104,12 +107,17 @@ export function neighbourhood({ pod, object: { namespace } }: AdmissionFacts, no
     const isMeant = termSelecting(term);
     return { term, counts: countByPlace(term.topologyKey, placed, byName, isMeant), self: isMeant(me) };
   };
-  const over = spread.length > 0 ? spreadOver(pod!, spread, byName, others.isPlace) : undefined;
+  const byPolicies = new Map<string, ReturnType<typeof spreadOver>>();
+  const over = (term: SpreadConstraint) => {
+    const policies = `${term.nodeAffinityPolicy}/${term.nodeTaintsPolicy}`;
+    if (!byPolicies.has(policies)) byPolicies.set(policies, spreadOver(pod!, term, byName, others.isPlace));
+    return byPolicies.get(policies)!;
+  };
   return {
     near: nearPods.map(counted),
     away: awayFromPods.map(counted),
     preferred: preferredPods.map(counted),
-    spread: spread.map((term) => countSpread(term, me, placed, over!)),
+    spread: spread.map((term) => countSpread(term, me, placed, over(term))),
     repelled: repelledPlaces(others.repelling, me, byName),
     portsTaken: portsTaken(ports, nodes, placed),
   };

@@ -34,13 +34,20 @@ const termOf = (namespace: string, labels: Labels) => (term: PodTermLike): PodTe
   selector: selectorOf(term, labels),
 });
 
-const spreadOf = (labels: Labels) => (term: SpreadLike): SpreadConstraint => ({
-  topologyKey: placeKey(term.topologyKey ?? ''),
-  maxSkew: term.maxSkew ?? 1,
-  minDomains: term.minDomains ?? 1,
-  hard: term.whenUnsatisfiable !== 'ScheduleAnyway',
-  selector: selectorOf(term, labels),
-});
+/** A preference goes without its node policies: version 1 of the ledger's rules takes none, and has always taken such pods. */
+function spreadOf(term: SpreadLike, labels: Labels): SpreadConstraint {
+  const { nodeAffinityPolicy, nodeTaintsPolicy } = term;
+  const hard = term.whenUnsatisfiable !== 'ScheduleAnyway';
+  return {
+    topologyKey: placeKey(term.topologyKey ?? ''),
+    maxSkew: term.maxSkew ?? 1,
+    minDomains: term.minDomains ?? 1,
+    hard,
+    selector: selectorOf(term, labels),
+    ...(hard && nodeAffinityPolicy === 'Ignore' ? { nodeAffinityPolicy } : {}),
+    ...(hard && nodeTaintsPolicy === 'Honor' ? { nodeTaintsPolicy } : {}),
+  };
+}
 
 function preferredPods({ affinity }: PodSpecLike, read: (term: PodTermLike) => PodTerm): WeightedPodTerm[] {
   const weighted = (kind: 'podAffinity' | 'podAntiAffinity', sign: 1 | -1) =>
@@ -72,7 +79,7 @@ export function constraintsFrom(pod: PodLike): PodConstraints | undefined {
     nearPods: required(spec, 'podAffinity').map(read),
     awayFromPods: required(spec, 'podAntiAffinity').map(read),
     preferredPods: preferredPods(spec, read),
-    spread: (spec.topologySpreadConstraints ?? []).map(spreadOf(labels)),
+    spread: (spec.topologySpreadConstraints ?? []).map((term) => spreadOf(term, labels)),
   };
   const extended = extendedRequests(spec);
   const group = groupOf(pod);
@@ -90,15 +97,12 @@ const GROUP_FIELDS = ['schedulingGroup', 'workloadRef'];
 
 /** Hard constraints that certified placement does not weigh: ignoring them in silence would be worse than refusing. */
 export function unweighedConstraints({ metadata, spec = {} }: PodLike): string[] {
-  const { topologySpreadConstraints = [], resourceClaims = [] } = spec;
+  const { resourceClaims = [] } = spec;
   const bySelector = (['podAffinity', 'podAntiAffinity'] as const).filter((kind) =>
     required(spec, kind).some(({ namespaceSelector }) => (namespaceSelector ?? null) !== null));
-  const policies = topologySpreadConstraints.some(({ whenUnsatisfiable, nodeAffinityPolicy, nodeTaintsPolicy }) =>
-    whenUnsatisfiable !== 'ScheduleAnyway' && (nodeAffinityPolicy === 'Ignore' || nodeTaintsPolicy === 'Honor'));
   const group = metadata?.labels?.[LABELS.podGroup] !== undefined && groupOf({ metadata }) === undefined;
   return [
     ...bySelector.map((kind) => `a namespaceSelector in spec.affinity.${kind}`),
-    ...(policies ? ['nodeAffinityPolicy Ignore or nodeTaintsPolicy Honor in spec.topologySpreadConstraints'] : []),
     ...(resourceClaims.length > 0 ? ['spec.resourceClaims'] : []),
     ...GROUP_FIELDS.filter((field) => spec[field] !== undefined).map((field) => `spec.${field}`),
     ...(group ? [`label ${LABELS.podGroup} without a whole number from 1 in annotation ${ANNOTATIONS.podGroupSize}`] : []),

@@ -48,6 +48,14 @@ it('says of a pod that it has scheduling gates, once validators take that', asyn
   expect([await gated(), await gated(2)]).toEqual([undefined, true]);
 });
 
+it('tells validators the node policies of a spread that is demanded, where they differ from the defaults', async () => {
+  const policies = { nodeAffinityPolicy: 'Ignore', nodeTaintsPolicy: 'Honor' };
+  const terms = [policies, { nodeAffinityPolicy: 'Honor', nodeTaintsPolicy: 'Ignore' }, { ...policies, whenUnsatisfiable: 'ScheduleAnyway' }];
+  const object = testPod({ spec: spec({ topologySpreadConstraints: terms.map((term) => ({ topologyKey: 'rack', ...term })) }) });
+  const { guards, pod } = admissionFacts(await checkPod(testRequest({ object }), testContext()), 'facts');
+  expect([guards, pod!.constraints!.spread!.map((term) => [term.nodeAffinityPolicy, term.nodeTaintsPolicy].join())]).toEqual([[], ['Ignore,Honor', ',', ',']]);
+});
+
 describe('checkPod on CREATE', () => {
   it.each<[string, KubeObject, string[]]>([
     ['a plain pod', testPod(), []],

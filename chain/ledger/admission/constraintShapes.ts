@@ -14,6 +14,7 @@ const requirement = shapeOf<Requirement>()({ key, operator: literal('In', 'NotIn
 const selector: Shape<LabelSelector> = shapeOf<LabelSelector>()({}, { matchLabels: labels, matchExpressions: array(requirement, 0, 32) });
 
 const podTerm = { topologyKey: key, namespaces: array(namespaceName, 1, 16), selector };
+const nodePolicies = { nodeAffinityPolicy: literal('Ignore'), nodeTaintsPolicy: literal('Honor') };
 const nodeExpression = shapeOf<WeightedNodeTerm['matchExpressions'][number]>()({ key, operator: text(1, 16) }, { values });
 
 /** By the name of the resource. */
@@ -27,7 +28,7 @@ export const podConstraints = shapeOf<PodConstraints>()(
     awayFromPods: array(shapeOf<PodTerm>()(podTerm), 1, MAX_TERMS),
     preferredPods: array(shapeOf<WeightedPodTerm>()({ ...podTerm, weight: integer(-100, 100) }), 1, 2 * MAX_TERMS),
     spread: array(
-      shapeOf<SpreadConstraint>()({ topologyKey: key, maxSkew: integer(1, 10_000), minDomains: integer(1, 10_000), hard: literal(true, false), selector }),
+      shapeOf<SpreadConstraint>()({ topologyKey: key, maxSkew: integer(1, 10_000), minDomains: integer(1, 10_000), hard: literal(true, false), selector }, nodePolicies),
       1,
       MAX_TERMS,
     ),
