@@ -1,7 +1,8 @@
 // Which step a running pod's judgement leads to, and that an old pod goes only for one that serves.
+import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { RUNTIME_LABELS } from '../../api/labels.js';
-import type { Pod } from '../../kube/kubeObject.js';
+import { isReady, type Pod } from '../../kube/kubeObject.js';
 import { BEFORE_ANNOTATION, decide, MOVED_WITHIN_MS, SINCE_ANNOTATION } from './decide.js';
 import type { Judgement, Remedy } from './judge.js';
 
@@ -29,12 +30,12 @@ describe('decide', () => {
     ['marks the region of a pod that may run', step(pod('a'), 'none'), { do: 'mark', region: 'US' }],
     ['leaves a marked one alone', step(pod('a', { labels: { [RUNTIME_LABELS.region]: 'US' } }), 'none'), { do: 'nothing' }],
     ['only reports what was to be asked before', step(pod('a', { labels: { [RUNTIME_LABELS.region]: 'US' } }), 'report'), { do: 'nothing' }],
-    ['moves', step(pod('a'), 'migrate', [pod('b'), pod('c', { owned: owner('ReplicaSet', 'other') })]), { do: 'detach', controller: 'rs', before: ['a', 'b'] }],
+    ['moves', step(pod('a'), 'migrate', [pod('b'), pod('c', { owned: owner('ReplicaSet', 'other') })]), { do: 'detach', controller: 'rs', annotations: { [BEFORE_ANNOTATION]: 'a,b', [SINCE_ANNOTATION]: '2026-11-23T12:00:00.000Z' } }],
     ['moves a pod of an Argo Rollout', step(pod('a', { more: { labels: { 'rollouts-pod-template-hash': 'h' } } }), 'migrate'), { do: 'detach', controller: 'rs' }],
     ['cuts off a pod that its ReplicaSet knows by labels of its own', step(pod('a', { more: { labels: { app: 'shop' } } }), 'migrate'), { do: 'cut' }],
-    ['moves one of a ReplicaSet at a time', step(pod('a'), 'migrate', [moved]), { do: 'nothing', againMs: 30_000 }],
-    ['moves the next when the one before has ended', step(pod('a'), 'migrate', [{ ...moved, status: { phase: 'Failed' } }]), { do: 'detach', before: ['a'] }],
-    ['moves the next when the one before is being removed, be it held by a finalizer', step(pod('a'), 'migrate', [{ ...moved, metadata: { ...moved.metadata, deletionTimestamp: 'now' } }]), { do: 'detach', before: ['a'] }],
+    ['moves one of a small ReplicaSet at a time', step(pod('a'), 'migrate', [moved]), { do: 'nothing', againMs: 30_000 }],
+    ['moves the next when the one before has ended', step(pod('a'), 'migrate', [{ ...moved, status: { phase: 'Failed' } }]), { do: 'detach', annotations: { [BEFORE_ANNOTATION]: 'a' } }],
+    ['moves the next when the one before is being removed, be it held by a finalizer', step(pod('a'), 'migrate', [{ ...moved, metadata: { ...moved.metadata, deletionTimestamp: 'now' } }]), { do: 'detach', annotations: { [BEFORE_ANNOTATION]: 'a' } }],
     ['cuts off the others too when nothing serves in the place of the first', step(pod('a'), 'migrate', [cutMeanwhile]), { do: 'cut' }],
     ['lets one that was cut off meanwhile serve again when it may', step(cutMeanwhile, 'none'), { do: 'restore' }],
     ['lets them wait for their turn cut off', step(pod('a', { labels: { [RUNTIME_LABELS.cut]: 'true' } }), 'migrate', [cutMeanwhile]), { do: 'nothing', againMs: 30_000 }],
@@ -74,5 +75,98 @@ describe('decide', () => {
     ['was rolled out or deleted', 0, 'removeMoved'],
   ])('without another in its place an old pod goes only when none is to come: its ReplicaSet %s', (_name, wanted, expected) => {
     expect(decide({ pod: moved, judgement: judged('migrate'), region: 'US', neighbours: [moved, pod('sibling')], now: NOW, wanted }).do).toBe(expected);
+  });
+});
+
+/** A ReplicaSet whose pods all have to leave, in a namespace with room for so many more. */
+class Move {
+  pods: Pod[];
+  now = NOW;
+  #made = 0;
+
+  constructor(
+    readonly size: number,
+    private readonly room = Infinity,
+  ) {
+    this.pods = Array.from({ length: size }, (_, i) => pod(`old-${i}`));
+  }
+
+  get old(): Pod[] {
+    return this.pods.filter(({ metadata }) => metadata.uid.startsWith('old'));
+  }
+  get underWay(): Pod[] {
+    return this.pods.filter(({ metadata }) => metadata.labels?.[RUNTIME_LABELS.moving]);
+  }
+  get starting(): Pod[] {
+    return this.pods.filter((one) => !isReady(one));
+  }
+
+  /** What the operator does about one old pod, and then its ReplicaSet and the scheduler. */
+  look(one: Pod): void {
+    const next = decide({ pod: one, judgement: judged('migrate'), region: 'US', neighbours: this.pods, now: (this.now += 1), wanted: this.size });
+    if (next.do === 'detach') this.put(pod(one.metadata.uid, { labels: { [RUNTIME_LABELS.moving]: 'rs' }, owned: [], more: { annotations: next.annotations } }));
+    else if (next.do === 'removeMoved') this.pods = this.pods.filter((other) => other !== one);
+    else expect(next.do).toBe('nothing');
+    if (this.pods.length - this.underWay.length < this.size && this.pods.length < this.size + this.room) this.pods.push(pod(`new-${this.#made++}`, { node: 'eu-1', ready: false }));
+  }
+  lookAtAll(): void {
+    for (const one of this.old) this.look(one);
+  }
+  put(one: Pod): void {
+    this.pods = this.pods.map((other) => (other.metadata.uid === one.metadata.uid ? one : other));
+  }
+  ready({ metadata }: Pod): void {
+    this.put(pod(metadata.uid, { node: 'eu-1' }));
+  }
+}
+
+describe('a ReplicaSet that has to leave', () => {
+  it.each([
+    [4, 1, 4],
+    [5, 2, 3],
+    [20, 5, 4],
+    [100, 16, 7],
+  ])('of %i pods has %i under way, and takes %i times as long as a pod to be ready', (size, atOnce, times) => {
+    const move = new Move(size);
+    const underWay: number[] = [];
+    for (move.lookAtAll(); move.old.length > 0; move.lookAtAll()) {
+      underWay.push(move.underWay.length);
+      for (const one of move.starting) move.ready(one);
+    }
+    expect([Math.max(...underWay), underWay.length]).toEqual([atOnce, times]);
+  });
+
+  it('never has fewer pods serving, nor more than one without another in its place, in whichever order things happen', () => {
+    const happenings = fc.array(fc.tuple(fc.boolean(), fc.nat()), { maxLength: 300, size: 'max' });
+    fc.assert(
+      fc.property(fc.integer({ min: 1, max: 24 }), fc.integer({ min: 1, max: 8 }), happenings, (size, room, order) => {
+        const move = new Move(size, room);
+        for (const [isStart, which] of order) {
+          const among = isStart ? move.starting : move.old;
+          if (among.length > 0) move[isStart ? 'ready' : 'look'](among[which % among.length]!);
+          expect(move.pods.filter(isReady).length).toBeGreaterThanOrEqual(size);
+          expect(move.underWay.length).toBeLessThanOrEqual(room + 1);
+        }
+      }),
+    );
+  });
+
+  it('moves one at a time while one of its pods does not serve', () => {
+    const move = new Move(20);
+    move.put(pod('old-19', { ready: false }));
+    move.lookAtAll();
+    expect(move.underWay).toHaveLength(1);
+  });
+
+  it('is not cut off because one of its pods stopped serving meanwhile', () => {
+    const move = new Move(8);
+    move.lookAtAll();
+    for (const one of move.starting) move.ready(one);
+    move.put(pod('old-7', { ready: false }));
+    for (const one of move.underWay) move.look(one);
+    expect(move.underWay).toHaveLength(1);
+    move.now += MOVED_WITHIN_MS;
+    move.look(move.underWay[0]!);
+    expect(move.underWay).toEqual([]);
   });
 });

@@ -1,6 +1,7 @@
 // Decides the next step for a running pod whose judgement calls for one: move it, cut it off, remove it, or let it be. Pure.
 import { RUNTIME_LABELS } from '../../api/labels.js';
 import { isReady, type Pod } from '../../kube/kubeObject.js';
+import { byText } from '../../policy/compiledPolicySet.js';
 import { isOver } from '../scheduler/decide.js';
 import type { Judgement } from './judge.js';
 
@@ -8,6 +9,10 @@ import type { Judgement } from './judge.js';
 export const BEFORE_ANNOTATION = 'runtime.enc.metanode.io/before';
 /** On the old pod of a move: when it began, RFC 3339. */
 export const SINCE_ANNOTATION = 'runtime.enc.metanode.io/since';
+/** On the old pod of a move that began while others of its ReplicaSet were under way: a new pod that serves may be in the place of one of those. */
+export const BESIDE_ANNOTATION = 'runtime.enc.metanode.io/beside';
+/** A quarter of a ReplicaSet is moved at a time, as a Deployment is rolled out (maxSurge); but no more than these, for each is looked at whenever a pod changes. */
+const MOVED_AT_ONCE = { share: 0.25, most: 16 };
 /** So long the pod that is to take its place has to be ready; then what the old one may not do ends anyway. */
 export const MOVED_WITHIN_MS = 5 * 60_000;
 /** So often one that waits for another of its ReplicaSet looks whether its turn has come. */
@@ -20,7 +25,7 @@ export const TEMPLATE_HASHES = ['pod-template-hash', 'rollouts-pod-template-hash
 export type Step =
   | { do: 'nothing'; why: string; againMs?: number }
   /** Its controller makes another pod, which asks for its own verdict and placement. */
-  | { do: 'detach'; controller: string; before: string[] }
+  | { do: 'detach'; controller: string; annotations: Record<string, string> }
   /** `replacedBy` absent: its ReplicaSet wants no other in its place. */
   | { do: 'removeMoved'; replacedBy?: Pod }
   | { do: 'cut' }
@@ -48,41 +53,66 @@ const isServing = (pod: Pod) => pod.metadata.deletionTimestamp === undefined && 
 
 const isViolating = ({ remedy }: Judgement) => remedy !== 'none' && remedy !== 'report';
 
-/** The old pod goes only when the new one serves; but it does not break the law for as long as nobody lets that one be ready. */
+const isCut = ({ metadata }: Pod) => metadata.labels?.[RUNTIME_LABELS.cut] === 'true';
+const beforeOf = ({ metadata }: Pod): string[] => (metadata.annotations?.[BEFORE_ANNOTATION] ?? '').split(',');
+const sinceOf = ({ metadata }: Pod): number => Date.parse(metadata.annotations?.[SINCE_ANNOTATION] ?? '');
+/** What has ended, or is held by a finalizer, may be there for good. */
+const stays = (pod: Pod) => pod.metadata.deletionTimestamp === undefined && !isOver(pod);
+
+/** The pods that a ReplicaSet has, and those that are being moved from it, in the order in which that began. */
+function podsOf(controller: string, neighbours: readonly Pod[]): { own: Pod[]; underWay: Pod[] } {
+  const underWay = neighbours.filter((one) => one.metadata.labels?.[RUNTIME_LABELS.moving] === controller && stays(one));
+  return { own: neighbours.filter((one) => controllerOf(one)?.uid === controller), underWay: underWay.sort((a, b) => sinceOf(a) - sinceOf(b) || byText(a.metadata.uid, b.metadata.uid)) };
+}
+
+/** The old pod goes only when a new one serves, one for one; but it does not break the law for as long as nobody lets that one be ready. */
 function moving(controller: string, seen: Seen): Step {
-  const { pod, neighbours, judgement, now, wanted } = seen;
+  const { pod, neighbours, judgement, now, wanted = Infinity } = seen;
   // Allowed again: it serves until the other does, whose place it may hold.
   if (!isViolating(judgement) && isCut(pod)) return { do: 'restore' };
-  const before = new Set((pod.metadata.annotations?.[BEFORE_ANNOTATION] ?? '').split(','));
-  const serving = neighbours.filter((one) => controllerOf(one)?.uid === controller && isServing(one));
-  const replacement = serving.find(({ metadata }) => !before.has(metadata.uid));
-  if (replacement) return { do: 'removeMoved', replacedBy: replacement };
-  if (wanted !== undefined && serving.length >= wanted) return { do: 'removeMoved' };
-  const lasts = now - Date.parse(pod.metadata.annotations?.[SINCE_ANNOTATION] ?? '');
+  const { own, underWay } = podsOf(controller, neighbours);
+  const serving = own.filter(isServing);
+  const before = new Set(beforeOf(pod));
+  const replacedBy = serving.find(({ metadata }) => !before.has(metadata.uid));
+  const later = underWay.length - 1 - underWay.findIndex(({ metadata }) => metadata.uid === pod.metadata.uid);
+  const lasts = now - sinceOf(pod);
   // The leader that began it may have been some seconds ahead.
-  if (isViolating(judgement) && !(Math.abs(lasts) < MOVED_WITHIN_MS)) return cut(seen);
+  const isLate = !(Math.abs(lasts) < MOVED_WITHIN_MS);
+  // Where one of the others has stopped serving, those that serve are never enough.
+  const isReplaced = replacedBy !== undefined && (isLate || pod.metadata.annotations?.[BESIDE_ANNOTATION] === undefined);
+  if (isReplaced || serving.length + later >= wanted) return { do: 'removeMoved', ...(replacedBy ? { replacedBy } : {}) };
+  if (isViolating(judgement) && isLate) return cut(seen);
   return { do: 'nothing', why: 'waiting until the pod in its place is placed and ready', ...(lasts < MOVED_WITHIN_MS ? { againMs: MOVED_WITHIN_MS - lasts } : {}) };
 }
 
-const isCut = ({ metadata }: Pod) => metadata.labels?.[RUNTIME_LABELS.cut] === 'true';
-
 /** Kubernetes takes no more bytes of annotations: whoever fills them would keep his pod from being moved. */
 const MOST_ANNOTATED = 256 * 1024;
-const hasRoomFor = (before: readonly string[], { metadata: { annotations = {} } }: Pod): boolean =>
-  Object.entries({ ...annotations, [BEFORE_ANNOTATION]: before.join(','), [SINCE_ANNOTATION]: new Date(0).toISOString() }).reduce((sum, [key, value]) => sum + Buffer.byteLength(key + value), 0) <= MOST_ANNOTATED;
+const hasRoomFor = (more: Record<string, string>, { metadata: { annotations = {} } }: Pod): boolean =>
+  Object.entries({ ...annotations, ...more }).reduce((sum, [key, value]) => sum + Buffer.byteLength(key + value), 0) <= MOST_ANNOTATED;
+
+/** Only when those in the place of the others have their nodes and all the rest serve: where a quota or the nodes have room for one more, one is moved at a time. */
+function mayJoin({ own, underWay }: ReturnType<typeof podsOf>): boolean {
+  const size = beforeOf(underWay.at(-1)!).length;
+  const placed = own.filter((one) => stays(one) && one.spec.nodeName !== undefined);
+  return underWay.length < Math.min(MOVED_AT_ONCE.most, size * MOVED_AT_ONCE.share) && placed.length >= size && placed.filter(isServing).length + underWay.length >= size;
+}
 
 function migrate(seen: Seen): Step {
-  const { pod, neighbours } = seen;
+  const { pod, neighbours, now } = seen;
   const owner = controllerOf(pod);
   if (owner?.kind !== 'ReplicaSet' || TEMPLATE_HASHES.every((label) => pod.metadata.labels?.[label] === undefined)) return cut(seen);
-  // What has ended, or is held by a finalizer, may be there for good.
-  const underWay = neighbours.filter((one) => one.metadata.labels?.[RUNTIME_LABELS.moving] === owner.uid && one.metadata.deletionTimestamp === undefined && !isOver(one));
+  const { own, underWay } = podsOf(owner.uid, neighbours);
   // Nothing serves in that one's place: this one would wait for its turn as long, and may not go on meanwhile either.
-  const meanwhile = underWay.some(isCut) ? cut(seen) : undefined;
-  if (meanwhile && meanwhile.do !== 'nothing') return meanwhile;
-  if (underWay.length > 0) return { do: 'nothing', why: 'another pod of its ReplicaSet is being moved', againMs: NEXT_TURN_MS };
-  const before = neighbours.filter((one) => controllerOf(one)?.uid === owner.uid).map(({ metadata }) => metadata.uid);
-  return hasRoomFor(before, pod) ? { do: 'detach', controller: owner.uid, before } : cut(seen);
+  const isStuck = underWay.some(isCut);
+  if (isStuck && cut(seen).do !== 'nothing') return cut(seen);
+  const isBeside = underWay.length > 0;
+  if (isStuck || (isBeside && !mayJoin({ own, underWay }))) return { do: 'nothing', why: 'other pods of its ReplicaSet are being moved', againMs: NEXT_TURN_MS };
+  const annotations = {
+    [BEFORE_ANNOTATION]: own.filter(stays).map(({ metadata }) => metadata.uid).join(','),
+    [SINCE_ANNOTATION]: new Date(now).toISOString(),
+    ...(isBeside ? { [BESIDE_ANNOTATION]: 'true' } : {}),
+  };
+  return hasRoomFor(annotations, pod) ? { do: 'detach', controller: owner.uid, annotations } : cut(seen);
 }
 
 /** What cannot be cut off goes: no NetworkPolicy reaches a pod on its node's own network, nor takes back what another one allows. */

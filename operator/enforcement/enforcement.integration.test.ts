@@ -67,20 +67,22 @@ async function joinNode(name: string, region: NodePlace['region']): Promise<void
 }
 
 /** Internal data of the EU, which may go anywhere until a policy says otherwise. */
-async function runWorkload(name: string): Promise<void> {
+async function runWorkload(name: string, replicas = 1): Promise<void> {
   const object = sample('Workload') as Workload & KubeObject;
   object.metadata = { name, namespace: 'payments' };
   object.spec.dataClassification = 'Internal';
   object.spec.agreementRefs = [];
+  object.spec.replicas = replicas;
   Object.assign(object.spec.template.spec, { containers: [{ name: 'main', image: 'enc.local/demo:1', resources: { requests: { cpu: '10m' } } }] });
   await create(RESOURCES.Workload, object);
 }
 
-/** As webhook, kubelet: admitted, and running once it is bound. */
-async function bringUp(workload: string, known: readonly string[] = []): Promise<Pod> {
+const podsOf = async (workload: string) => (await admin.get<{ items: Pod[] }>('/api/v1/namespaces/payments/pods', { labelSelector: `enc.metanode.io/workload=${workload}` })).items;
+
+/** As webhook: the next pod is admitted; resolves once it is bound. */
+async function admit(workload: string, known: readonly string[]): Promise<Pod> {
   const pod = await soon(async () => {
-    const { items } = await admin.get<{ items: Pod[] }>('/api/v1/namespaces/payments/pods', { labelSelector: `enc.metanode.io/workload=${workload}` });
-    const [fresh] = items.filter(({ metadata }) => !known.includes(metadata.uid));
+    const [fresh] = (await podsOf(workload)).filter(({ metadata }) => !known.includes(metadata.uid));
     expect(fresh).toBeDefined();
     return fresh!;
   });
@@ -90,10 +92,17 @@ async function bringUp(workload: string, known: readonly string[] = []): Promise
   client.commit([ledger.sign('webhook', 'admission.verdict', verdict)]);
   const { name } = pod.metadata;
   await soon(async () => expect((await inPayments<Pod>(RESOURCES.Pod, name)).spec.nodeName).toBeDefined());
+  return pod;
+}
+
+/** As kubelet. */
+async function start({ metadata: { name } }: Pod): Promise<Pod> {
   const status = { phase: 'Running', conditions: [{ type: 'Ready', status: 'True' }] };
   await admin.patch(`${RESOURCES.Pod.path(name, 'payments')}/status`, 'application/strategic-merge-patch+json', { status });
   return inPayments<Pod>(RESOURCES.Pod, name);
 }
+
+const bringUp = async (workload: string, known: readonly string[] = []) => start(await admit(workload, known));
 
 async function applyPolicy(name: string, action: BisoPolicy['spec']['violationAction'], requirement: object): Promise<void> {
   const policy = sample('BisoPolicy') as BisoPolicy & KubeObject;
@@ -307,5 +316,27 @@ describe('a pod without a certificate', () => {
     await create(RESOURCES.Pod, { metadata: { name: 'stowaway', namespace: 'payments' }, spec } as KubeObject);
     await gone(RESOURCES.Pod, 'stowaway');
     await soon(() => expect(reports('Pod', 'stowaway')[0]).toMatchObject({ outcome: 'applied', reason: expect.stringContaining('NotCertified') as string }));
+  });
+});
+
+describe('a Workload of five pods that have to leave', () => {
+  it('has two under way, the second when the first new one has its node, and one goes for each that serves', async () => {
+    await runWorkload('many', 5);
+    const known: string[] = [];
+    while (known.length < 5) known.push((await bringUp('many', known)).metadata.uid);
+    await admin.delete(RESOURCES.BisoPolicy.path('stays-in-eu'));
+    await applyPolicy('leaves-eu-1', 'migrate_workload', { expression: 'node.name != "eu-1"' });
+    const counts = async () => {
+      const moved = (await podsOf('many')).filter(({ metadata }) => metadata.labels?.[RUNTIME_LABELS.moving]);
+      return { begun: moved.length, gone: moved.filter(({ metadata }) => metadata.deletionTimestamp).length };
+    };
+    await soon(async () => expect(await counts()).toEqual({ begun: 1, gone: 0 }));
+    const first = await admit('many', known);
+    const second = await admit('many', [...known, first.metadata.uid]);
+    expect(await counts()).toEqual({ begun: 2, gone: 0 });
+    await start(second);
+    await soon(async () => expect(await counts()).toEqual({ begun: 3, gone: 1 }));
+    await start(first);
+    await soon(async () => expect(await counts()).toEqual({ begun: 3, gone: 2 }));
   });
 });

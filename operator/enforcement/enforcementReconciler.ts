@@ -19,7 +19,7 @@ import type { OperatorMetrics } from '../runtime/metrics.js';
 import type { AdmissionBook } from './admissionBook.js';
 import type { ClusterDns } from './clusterDns.js';
 import { changedSince } from './changedSince.js';
-import { BEFORE_ANNOTATION, decide, SINCE_ANNOTATION, STOP_WITHIN_S, TEMPLATE_HASHES, type Step } from './decide.js';
+import { decide, STOP_WITHIN_S, TEMPLATE_HASHES, type Step } from './decide.js';
 import { judge, type Judgement } from './judge.js';
 import { CUT_POLICY, type NetworkPolicy } from './networkPolicies.js';
 import type { NodeRegions } from './nodeRegions.js';
@@ -206,7 +206,7 @@ export class EnforcementReconciler implements Reconciler {
         const labels = { ...Object.fromEntries(TEMPLATE_HASHES.map((label) => [label, null])), [RUNTIME_LABELS.moving]: step.controller };
         // Its ReplicaSet would take its name off the pod, which then outlived it and held up the deletion of its Workload.
         const ownerReferences = pod.metadata.ownerReferences?.map(({ apiVersion, kind, name: owner, uid }) => ({ apiVersion, kind, name: owner, uid }));
-        const done = await this.#patch(pod, { labels, ownerReferences, annotations: { [BEFORE_ANNOTATION]: step.before.join(','), [SINCE_ANNOTATION]: new Date(this.sources.now()).toISOString() } });
+        const done = await this.#patch(pod, { labels, ownerReferences, annotations: step.annotations });
         return done && `let go of pod ${name}, which runs on until the one that its ReplicaSet makes is placed on an allowed node and ready`;
       }
       case 'removeMoved': {

@@ -90,14 +90,15 @@ export class EnforcementWatch {
     queues.networks.queue.addAfter(object.metadata.namespace, GATHER_MS);
     // A pod that is being moved may have waited for this one.
     for (const one of running.movingIn(object.metadata.namespace)) this.#look(one);
-    if (change.type === 'deleted' || object.metadata.deletionTimestamp !== undefined) this.#nextAfter(object);
+    this.#nextAfter(object);
   }
 
-  /** Where a pod has been moved, the next of its ReplicaSet has its turn. */
-  #nextAfter({ metadata: { namespace, labels } }: Pod): void {
-    const from = labels?.[RUNTIME_LABELS.moving];
-    if (from === undefined) return;
+  /** Where a pod has been moved, or the one in its place has a node, the next of its ReplicaSet may have its turn. */
+  #nextAfter({ metadata: { namespace, labels, ownerReferences } }: Pod): void {
     const { running } = this.sources;
+    const isLeft = ({ uid }: { uid: string }) => running.movingIn(namespace).some(({ metadata }) => metadata.labels?.[RUNTIME_LABELS.moving] === uid);
+    const from = labels?.[RUNTIME_LABELS.moving] ?? ownerReferences?.find(isLeft)?.uid;
+    if (from === undefined) return;
     const waits = ({ metadata }: Pod) => metadata.ownerReferences?.some(({ uid, controller }) => controller && uid === from) && running.judged(metadata.uid)?.judgement.remedy === 'migrate';
     const next = running.inNamespace(namespace).find(waits);
     if (next) this.#look(next);
