@@ -74,6 +74,15 @@ describe('HealthBook', () => {
     expect(names.map((name) => book.of(name, 40_001))).toEqual(names.map((_, i) => (i < 8 ? 'alive' : 'gone')));
   });
 
+  it('takes no node for gone whose lease is the last to be renewed after a delay of all', () => {
+    const book = new HealthBook();
+    const names = Array.from({ length: 10 }, (_, i) => `n${i}`);
+    const look = (at: number, renewed: number) => book.leases(names.map((name, i) => [name, i < renewed ? `${at}` : 'first']), at);
+    for (const at of [0, 4_000, 8_000, 12_000]) look(at, 0);
+    const last = [14_000, 18_000, 22_000].map((at) => (look(at, 9), book.of('n9', at)));
+    expect(last).toEqual(['alive', 'alive', 'gone']);
+  });
+
   it('does not go by leases of nodes that left long ago', () => {
     const book = new HealthBook();
     book.leases(['a', 'b', 'left-1', 'left-2', 'left-3'].map((name) => [name, 'first']), 0);

@@ -32,6 +32,8 @@ export class HealthBook {
   /** As of the last look at the leases; what was not looked at is not held against a node. */
   #leasesAsOf = 0;
   #leaseLimit = LEASE_STALE_MS;
+  /** The age of three quarters of the leases at the last looks: when most have been renewed after a delay, the others are still waiting. */
+  #lateness: { at: number; ms: number }[] = [];
 
   /** The health address answered, or did not. What never answered says nothing. */
   answered(name: string, ok: boolean, now: number): void {
@@ -52,7 +54,8 @@ export class HealthBook {
     for (const [name, { at }] of this.#leases) if (!there.has(name) && now - at > FORGOTTEN_MS) this.#leases.delete(name);
     this.#leasesAsOf = now;
     const ages = [...this.#leases.values()].map(({ at }) => now - at).sort((a, b) => a - b);
-    const most = ages[Math.floor((ages.length - 1) * 0.75)] ?? 0;
+    this.#lateness = [...this.#lateness.filter(({ at }) => now - at < LEASE_STALE_MS), { at: now, ms: ages[Math.floor((ages.length - 1) * 0.75)] ?? 0 }];
+    const most = Math.max(...this.#lateness.map(({ ms }) => ms));
     this.#leaseLimit = wasStill && renewed.length === 0 ? Infinity : Math.min(LEASE_OVER_MS, Math.max(LEASE_STALE_MS, LATER_THAN_MOST * most));
   }
 
