@@ -83,7 +83,8 @@ export interface Parts {
 
 /** A report is read by people: what changes meanwhile is in the same one. */
 const REPORT_AFTER_MS = 1_000;
-const WORKERS = { resource: 4, workload: 8, node: 4, scheduler: 1_024, enforcement: 8, notices: 16 };
+/** Of the scheduler: as many as a block may place. With more, busy validators answer too late, and everything is asked twice. */
+const WORKERS = { resource: 4, workload: 8, node: 4, scheduler: 256, enforcement: 8, notices: 16 };
 /** Whoever takes no notices is asked again after seconds, then after minutes. */
 const NOTICE_BACKOFF = { baseMs: 1_000, maxMs: 60_000 };
 /** What was taken meanwhile is written down together. */

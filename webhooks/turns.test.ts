@@ -104,6 +104,32 @@ describe('Turns', () => {
     expect(begun).toHaveBeenCalledOnce();
   });
 
+  it('let in no more than are bound, however slow that is', async () => {
+    const turns = turnsOf({ atOnce: 9, unbound: 8 });
+    const unbound: string[] = [];
+    const client = async () => {
+      for (let i = 0; i < 100; i++) await turns.through(asked('CREATE', 'pods', '', '', `pod-${i}`), () => (unbound.push(`pod-${i}`), Promise.resolve(allowed)));
+    };
+    void client();
+    for (let second = 0; second < 60; second++) {
+      await vi.advanceTimersByTimeAsync(1_000);
+      expect(unbound).toHaveLength(8);
+      await turns.through(asked('CREATE', 'pods', 'binding', '', unbound.shift()), () => Promise.resolve(allowed));
+    }
+  });
+
+  it('wait no longer for a pod that is late when one that came after it is bound', async () => {
+    const turns = turnsOf({ atOnce: 9, unbound: 2 });
+    const begun = vi.fn(() => Promise.resolve(allowed));
+    const bring = (uid: string) => turns.through(asked('CREATE', 'pods', '', '', uid), begun);
+    await bring('waits-for-a-volume');
+    await vi.advanceTimersByTimeAsync(3_000);
+    await bring('second');
+    await turns.through(asked('CREATE', 'pods', 'binding', '', 'second'), () => Promise.resolve(allowed));
+    await Promise.all([bring('third').then(() => bring('fourth')), vi.advanceTimersByTimeAsync(0)]);
+    expect(begun).toHaveBeenCalledTimes(4);
+  });
+
   it('wait for no binding while nobody binds, and again once somebody does', async () => {
     const turns = turnsOf({ atOnce: 9, unbound: 1 });
     const begun = vi.fn(() => Promise.resolve(allowed));

@@ -8,8 +8,10 @@ import type { Answered } from './answer.js';
 const AT_ONCE = 24;
 /** Let in and not bound: enough for blocks with many placements, and bound within some two seconds. */
 const UNBOUND_AT_MOST = 64;
-/** Then it is its turn whatever else goes on: the API server waits for so long, and no answer says less than a refusal. What is not bound by then is not waited for either. */
+/** Then it is its turn whatever else goes on: the API server waits for so long, and no answer says less than a refusal. A pod that others have overtaken is not waited for any longer either. */
 const PATIENCE_MS = 3_000;
+/** Of those that are not bound, as while the operator is away. */
+const REMEMBERED = 10_000;
 
 type Request = Pick<AdmissionRequest, 'operation' | 'resource' | 'subResource' | 'namespace' | 'object' | 'dryRun'>;
 
@@ -27,8 +29,10 @@ const uidOf = ({ object }: Request): string => object?.metadata?.uid ?? '';
 export class Turns {
   readonly #waiting: (() => void)[] = [];
   #inside = 0;
-  /** Uids of pods that were let in here, each with the timer that forgets it. */
-  readonly #unbound = new Map<string, NodeJS.Timeout>();
+  /** Uids of pods that were let in here, in that order, and when; ms. */
+  readonly #unbound = new Map<string, number>();
+  /** Runs from the last binding on while any pod waits for one. */
+  #standstill: NodeJS.Timeout | undefined;
   /** Whether what is let in gets bound at present; while nobody binds, as when the operator is away, nobody is waited for. */
   #isBound = true;
 
@@ -75,24 +79,33 @@ export class Turns {
   }
 
   #letIn(uid: string): void {
-    this.#forget(uid);
+    this.#unbound.set(uid, performance.now());
+    if (this.#unbound.size > REMEMBERED) this.#unbound.delete(this.#unbound.keys().next().value!);
+    this.#awaitBinding();
+  }
+
+  /** Or found to have no node: somebody sees to the pods. Those that came before it and are late wait for something else, as for a volume; age alone says that binding is slow. */
+  #bound(uid: string): void {
+    const letIn = this.#unbound.get(uid) ?? -Infinity;
+    const late = performance.now() - this.room.patienceMs;
+    for (const [other, at] of this.#unbound) {
+      if (at >= letIn || at > late) break;
+      this.#unbound.delete(other);
+    }
+    this.#unbound.delete(uid);
+    this.#isBound = true;
+    clearTimeout(this.#standstill);
+    this.#standstill = undefined;
+    this.#awaitBinding();
+  }
+
+  #awaitBinding(): void {
+    if (this.#unbound.size === 0) return;
     const giveUp = (): void => {
-      this.#forget(uid);
       this.#isBound = false;
       this.#next();
     };
-    this.#unbound.set(uid, setTimeout(giveUp, this.room.patienceMs).unref());
-  }
-
-  /** Or found to have no node: somebody sees to the pods. */
-  #bound(uid: string): void {
-    this.#forget(uid);
-    this.#isBound = true;
-  }
-
-  #forget(uid: string): void {
-    clearTimeout(this.#unbound.get(uid));
-    this.#unbound.delete(uid);
+    this.#standstill ??= setTimeout(giveUp, this.room.patienceMs).unref();
   }
 
   /** Resolves inside. */

@@ -243,6 +243,13 @@ describe('a pod that was placed and cannot get to its node', () => {
     expect([send.mock.calls.map(([type]) => type), boundTo(), api.delete.mock.calls]).toEqual([['placement.request', 'placement.request'], ['eu-1', 'eu-2'], []]);
   });
 
+  it('and was bound here: is not bound again while the copy of the cluster is behind', async () => {
+    const { reconciler, boundTo } = stand({});
+    await reconciler.reconcile('u');
+    await reconciler.reconcile('u');
+    expect(boundTo()).toEqual(['eu-1']);
+  });
+
   it('but was bound a moment ago: is not placed again', async () => {
     const { reconciler, api, lost, send } = stand({ live: 'eu-1' });
     api.create.mockRejectedValueOnce(new Error('its answer was lost'));

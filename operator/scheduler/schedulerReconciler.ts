@@ -59,6 +59,8 @@ interface Memory {
   firstSeen: number;
   decision?: Followed & { message: string };
   receiptId: string;
+  /** Here, which a copy of the cluster that is behind does not tell. */
+  bound?: true;
   released: boolean;
   /** Answers NotAdmitted so far. */
   tooEarly: number;
@@ -103,7 +105,7 @@ export class SchedulerReconciler implements Reconciler {
       case 'request':
         return this.#request(pod!, memory);
       case 'bind':
-        return this.#bindOrPlaceAgain(pod!, memory);
+        return memory.bound ? { quiet: 'it was bound a moment ago' } : this.#bindOrPlaceAgain(pod!, memory);
       case 'placeAgain':
         return this.#placeAgain(pod!, memory);
       case 'evict':
@@ -264,11 +266,13 @@ export class SchedulerReconciler implements Reconciler {
     }
   }
 
-  async #bind(pod: Pod, { decision, receiptId, firstSeen }: Memory): Promise<PassResult> {
+  async #bind(pod: Pod, memory: Memory): Promise<PassResult> {
+    const { decision, receiptId, firstSeen } = memory;
     const { targetNode, height, message } = decision!;
     const region = await this.sources.regions.of(targetNode);
     await claimVolumes(this.sources.api, pod, targetNode, this.#takenVolumes);
     if ((await this.#bindings.through(() => bindPod(this.sources.api, pod, targetNode, region))) === 'gone') return { quiet: 'the pod is gone' };
+    memory.bound = true;
     this.sources.metrics.boundSeconds.observe((performance.now() - firstSeen) / 1000);
     // Nothing waits for the event, and the recorder reports its own failures.
     void this.sources.show.bound(pod, { node: targetNode, why: message, height, receiptId });
