@@ -60,12 +60,8 @@ class QuestionBook {
   readonly #questions = new WeakMap<AdmissionFacts, string>();
   readonly #asked: ReadonlySet<string> | undefined;
 
-  /** Whether a rule asks for notices, so that it matters whose pods they are. */
-  readonly tells: boolean;
-
   constructor(readonly set: PolicySet) {
     this.#asked = labelsAskedFor(set);
-    this.tells = set.rules.some(({ spec }) => spec.obligations?.some(({ type }) => type === 'notify'));
   }
 
   of(facts: AdmissionFacts): string {
@@ -78,9 +74,9 @@ class QuestionBook {
 }
 
 interface Question {
-  facts: AdmissionFacts;
-  /** Whose pods ask it, by kind and name. */
-  senders: Map<string, Sender>;
+  /** Of those who ask it, the one that came first: its time is up first. */
+  first: AdmissionFacts;
+  askers: [Pod, AdmissionFacts][];
 }
 interface Questions {
   group: Pick<Group, 'classification' | 'sourceRegion'>;
@@ -91,29 +87,35 @@ interface Answers {
   notices: Notice[];
 }
 
-function addSender(senders: Map<string, Sender>, sender: Sender): void {
-  const key = `${sender.kind}/${sender.name}`;
-  const first = senders.get(key);
-  if (!first || sender.admitted < first.admitted) senders.set(key, sender);
+/** Whose pods ask it, one for each kind and name. */
+function sendersOf({ askers }: Question): Sender[] {
+  const senders = new Map<string, Sender>();
+  for (const sender of askers.flatMap(([pod, { time }]) => (isOver(pod) ? [] : [senderOf(pod, time)]))) {
+    const key = `${sender.kind}/${sender.name}`;
+    const first = senders.get(key);
+    if (!first || sender.admitted < first.admitted) senders.set(key, sender);
+  }
+  return [...senders.values()];
 }
 
 /** Then whatever else waits has its turn, the lease above all. */
 const SLICE_MS = 5;
 
-async function answered(asked: readonly Questions[], set: PolicySet, how: How): Promise<Answers[]> {
+async function answered(asked: readonly Questions[], namespace: AdmissionFacts['namespace'], set: PolicySet, how: How): Promise<Answers[]> {
   const groups: Answers[] = [];
   let began = performance.now();
   for (const { group, questions } of asked) {
     const answers: Answer[] = [];
     const notices: Notice[] = [];
-    for (const { facts, senders } of questions.values()) {
+    for (const question of questions.values()) {
       if (performance.now() - began > SLICE_MS) {
         await setImmediate();
         began = performance.now();
       }
-      const answer = answerTo(facts, set, how);
+      const answer = answerTo({ ...question.first, namespace }, set, how);
       answers.push(answer);
-      for (const told of answer.tell) for (const sender of senders.values()) notices.push(noticeOf({ ...told, ...group, sender }));
+      const senders = answer.tell.length > 0 ? sendersOf(question) : [];
+      for (const told of answer.tell) for (const sender of senders) notices.push(noticeOf({ ...told, ...group, sender }));
     }
     groups.push({ group: { ...group, answers }, notices });
   }
@@ -192,7 +194,7 @@ export class NetworkReconciler implements Reconciler {
     }
     const elsewhere = enforcedByNetwork(encClusters.get(cluster)?.metadata.annotations);
     const time = this.sources.now();
-    const answers = await answered(await this.#questions({ name: namespace, labels }, set), set, { time, elsewhere });
+    const answers = await answered(await this.#questions(namespace, set), { name: namespace, labels }, set, { time, elsewhere });
     const owed = this.#owed(namespace, answers.flatMap(({ notices }) => notices), time);
     const groups = answers.map(({ group }) => ({ ...group, told: toldOf(owed.filter(({ notice }) => notice.classification === group.classification && notice.sourceRegion === group.sourceRegion), time) }));
     const cutting = this.#cutting.get(namespace) ?? 0;
@@ -212,22 +214,21 @@ export class NetworkReconciler implements Reconciler {
   }
 
   /** Pods of one class and region ask few distinct questions; each is asked once. */
-  async #questions(namespace: AdmissionFacts['namespace'], set: PolicySet): Promise<Questions[]> {
+  async #questions(namespace: string, set: PolicySet): Promise<Questions[]> {
     if (this.#book?.set !== set) this.#book = new QuestionBook(set);
     const book = this.#book;
     const groups = new Map<string, Questions>();
-    for (const pod of this.sources.running.inNamespace(namespace.name)) {
+    for (const pod of this.sources.running.inNamespace(namespace)) {
       const facts = this.sources.admissions.known(pod.metadata.uid) ?? (await this.#lookedUp(pod));
       if (!facts?.data || !facts.pod) continue;
       const { classification, sourceRegion } = facts.data;
       const key = `${classification}/${sourceRegion}`;
       const entry = groups.get(key) ?? { group: { classification, sourceRegion }, questions: new Map<string, Question>() };
-      // Of those who ask the same, the one that came first: its time is up first.
-      const question = book.of(facts);
-      const first = entry.questions.get(question);
-      const senders = first?.senders ?? new Map<string, Sender>();
-      if (!first || facts.time < first.facts.time) entry.questions.set(question, { facts: { ...facts, namespace }, senders });
-      if (book.tells && !isOver(pod)) addSender(senders, senderOf(pod, facts.time));
+      const text = book.of(facts);
+      const question = entry.questions.get(text) ?? { first: facts, askers: [] };
+      if (facts.time < question.first.time) question.first = facts;
+      question.askers.push([pod, facts]);
+      entry.questions.set(text, question);
       groups.set(key, entry);
     }
     return [...groups.values()];

@@ -56,6 +56,9 @@ export class RunningPods {
   inNamespace(namespace: string): Pod[] {
     return [...(this.#byNamespace.get(namespace)?.values() ?? [])];
   }
+  countIn(namespace: string): number {
+    return this.#byNamespace.get(namespace)?.size ?? 0;
+  }
   onNode(node: string): string[] {
     return [...(this.#byNode.get(node)?.keys() ?? [])];
   }
