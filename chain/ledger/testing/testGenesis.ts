@@ -19,8 +19,12 @@ const actors: Record<Actor, Pick<GenesisAccount, 'roles' | 'balance' | 'stake'>>
   poor: { roles: ['operator'], balance: 0, stake: 0 },
 };
 
+/** Deriving one takes many times as long as a signature. */
+const derived = new Map<string, { publicKey: string; privateKey: string }>();
+
 export function keyOf(actor: string): { publicKey: string; privateKey: string } {
-  return ed25519FromSeed(sha256Hex(`test account ${actor}`));
+  if (!derived.has(actor)) derived.set(actor, ed25519FromSeed(sha256Hex(`test account ${actor}`)));
+  return { ...derived.get(actor)! };
 }
 
 export const validators = testValidators(4);
