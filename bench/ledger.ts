@@ -1,4 +1,4 @@
-// Measures the ledger alone, without signatures and network: blocks of mixed transactions, a large state in a validator's store, a year of rewards. make bench-ledger
+// Measures the ledger alone, without signatures and network: blocks of mixed transactions, a large state in a validator's store, a full cluster, a year of rewards. make bench-ledger
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -16,6 +16,7 @@ import { CachedState } from '../chain/ledger/cachedState.js';
 import { genesisHash, genesisHeader } from '../chain/ledger/genesis.js';
 import type { StateReader } from '../chain/ledger/state.js';
 import { BlockStore } from '../chain/node/storage/blockStore.js';
+import { fullCluster } from './fullCluster.js';
 import { memoryOf } from './processFigures.js';
 import { median } from './results.js';
 import { economyGenesis } from '../chain/ledger/testing/economyWorld.js';
@@ -159,7 +160,7 @@ function small(): void {
 }
 
 /** One of them by name, or all: each takes less than six minutes. */
-const parts: Record<string, () => void | Promise<void>> = { block: small, large: () => large(1_000_000, 100_000), year };
+const parts: Record<string, () => void | Promise<void>> = { block: small, large: () => large(1_000_000, 100_000), cluster: () => fullCluster(print), year };
 const [wanted, directory = '', ...counts] = process.argv.slice(2);
 const [accounts, cases] = counts.map(Number) as [number, number];
 if (wanted === 'store') await store(directory, accounts, cases);

@@ -1,11 +1,15 @@
 // Remembers what was read of the state at the head, parsed, from one block to the next: most operations ask for the same few records.
 import { LRUCache } from 'lru-cache';
-import type { Listing, StateReader } from './state.js';
+import { stateKeys } from '../types.js';
+import { merged, nameOf, narrowed, type Listing, type Scope } from './listing.js';
+import type { StateReader } from './state.js';
 
 /** Then all is forgotten. */
 const MAX_RECORDS = 4_096;
 /** Longer listings are not kept: they would hold most of the state in memory. */
 const MAX_LISTED = 4_096;
+/** But for what placement asks for: in a large cluster each block would read tens of thousands of records again. */
+const ALWAYS_KEPT: readonly string[] = [stateKeys.node(''), stateKeys.placed(''), stateKeys.repelling('')];
 /** Those asked for last: every block looks at each of them, and each service and group of pods has one of its own. */
 const MAX_LISTINGS = 256;
 
@@ -18,6 +22,8 @@ interface Known {
 export class CachedState implements StateReader {
   readonly #known = new Map<string, Known>();
   readonly #listings = new LRUCache<string, Listing>({ max: MAX_LISTINGS });
+  /** By prefix, from when they were first asked for. */
+  readonly #alwaysKept = new Map<string, Listing>();
 
   constructor(private readonly base: StateReader) {}
 
@@ -35,23 +41,35 @@ export class CachedState implements StateReader {
     return (known.value ??= JSON.parse(known.text));
   }
 
-  listing(prefix: string): Listing {
-    const known = this.#listings.get(prefix);
+  listing(scope: Scope): Listing {
+    const { prefix, namespace } = scope;
+    const isAlwaysKept = ALWAYS_KEPT.includes(prefix);
+    const kept = isAlwaysKept && namespace === undefined ? this.#alwaysKept : this.#listings;
+    const known = kept.get(nameOf(scope));
     if (known) return known;
-    const entries = [...this.base.list(prefix)];
-    const listing: Listing = { keys: entries.map(([key]) => key), values: entries.map(([, text]) => JSON.parse(text) as unknown) };
-    if (entries.length <= MAX_LISTED) this.#listings.set(prefix, listing);
+    const listing = namespace === undefined ? this.#read(prefix) : narrowed(this.listing({ prefix }), scope);
+    if (isAlwaysKept || listing.keys.length <= MAX_LISTED) kept.set(nameOf(scope), listing);
     return listing;
   }
 
-  /** The state below has changed by a block. */
+  /** The state below has changed by a block; each key once. */
   changed(changes: readonly [key: string, value: string | undefined][]): void {
     for (const [key, text] of changes) if (this.#known.has(key)) this.#known.set(key, { text });
-    // The oldest first: what is put anew counts as asked for.
-    for (const [prefix, listing] of [...this.#listings.entries()].reverse()) {
-      const inside = changes.filter(([key]) => key.startsWith(prefix));
-      if (inside.length > 0) this.#listings.set(prefix, relisted(listing, inside));
+    const byPrefix = new Map<string, [string, unknown][]>();
+    for (const kept of [this.#alwaysKept, this.#listings]) {
+      // The oldest first: what is put anew counts as asked for.
+      for (const [name, listing] of [...kept.entries()].reverse()) {
+        const { prefix } = listing.scope;
+        if (!byPrefix.has(prefix)) byPrefix.set(prefix, parsedInOrder(changes.filter(([key]) => key.startsWith(prefix))));
+        const after = merged(listing, byPrefix.get(prefix)!);
+        if (after !== listing) kept.set(name, after);
+      }
     }
+  }
+
+  #read(prefix: string): Listing {
+    const entries = [...this.base.list(prefix)];
+    return { scope: { prefix }, keys: entries.map(([key]) => key), values: entries.map(([, text]) => JSON.parse(text) as unknown) };
   }
 
   #record(key: string): Known {
@@ -64,17 +82,5 @@ export class CachedState implements StateReader {
   }
 }
 
-/** Values that did not change stay the same objects, so that what was worked out of them stands. */
-function relisted({ keys, values }: Listing, changes: readonly [key: string, value: string | undefined][]): Listing {
-  const merged = new Map(keys.map((key, index) => [key, values[index]]));
-  let added = false;
-  for (const [key, text] of changes) {
-    if (text === undefined) merged.delete(key);
-    else {
-      added ||= !merged.has(key);
-      merged.set(key, JSON.parse(text));
-    }
-  }
-  const ordered = added ? [...merged].sort(([a], [b]) => (a < b ? -1 : 1)) : [...merged];
-  return { keys: ordered.map(([key]) => key), values: ordered.map(([, value]) => value) };
-}
+const parsedInOrder = (changes: readonly [key: string, value: string | undefined][]): [string, unknown][] =>
+  changes.map(([key, text]): [string, unknown] => [key, text === undefined ? undefined : JSON.parse(text)]).sort(([a], [b]) => (a < b ? -1 : 1));

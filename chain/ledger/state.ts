@@ -1,6 +1,6 @@
 // The ledger's records by key: what a block reads, and the copy-on-write layer that holds what it would change.
 import { canonicalJson } from '../../crypto/canonicalJson.js';
-import { lowerBound } from './sortedKeys.js';
+import { merged, nameOf, narrowed, patched, type Listing, type Scope } from './listing.js';
 
 /** Values are canonical JSON. `list` yields the records whose key has the prefix, in key order. */
 export interface StateReader {
@@ -8,7 +8,7 @@ export interface StateReader {
   list(prefix: string): Iterable<[key: string, value: string]>;
   /** The same parsed, of a reader that keeps what it has parsed; the values are shared and must not be changed. */
   value?(key: string): unknown;
-  listing?(prefix: string): Listing;
+  listing?(scope: Scope): Listing;
 }
 
 /** A record as its text says it, parsed once where the reader keeps what it has parsed; not to be changed. */
@@ -22,11 +22,6 @@ interface Change {
   /** undefined: the record is removed. */
   value: unknown;
   text?: string;
-}
-/** In key order. */
-export interface Listing {
-  keys: readonly string[];
-  values: readonly unknown[];
 }
 
 /**
@@ -75,9 +70,9 @@ export class Overlay implements StateReader {
     return this.#parsed.get(key) as T | undefined;
   }
 
-  /** The values of the records whose key has the prefix, in key order. */
-  records<T>(prefix: string): readonly T[] {
-    return this.#listing(prefix).values as readonly T[];
+  /** The values of the records whose key has the prefix, in key order; with `namespace`, those that have it as a member. */
+  records<T>(prefix: string, namespace?: string): readonly T[] {
+    return this.#listing({ prefix, namespace }).values as readonly T[];
   }
 
   write(key: string, value: object): void {
@@ -109,30 +104,24 @@ export class Overlay implements StateReader {
 
   #set(key: string, change: Change): void {
     this.#changes.set(key, change);
-    for (const [prefix, listing] of this.#listings) {
-      if (key.startsWith(prefix)) this.#listings.set(prefix, patched(listing, key, change.value));
+    for (const [name, listing] of this.#listings) {
+      if (key.startsWith(listing.scope.prefix)) this.#listings.set(name, patched(listing, key, change.value));
     }
   }
 
-  #listing(prefix: string): Listing {
-    const known = this.#listings.get(prefix);
+  #listing(scope: Scope): Listing {
+    const known = this.#listings.get(nameOf(scope));
     if (known) return known;
-    const listing = this.#makeListing(prefix);
-    this.#listings.set(prefix, listing);
+    const listing = this.#makeListing(scope);
+    this.#listings.set(nameOf(scope), listing);
     return listing;
   }
 
-  #makeListing(prefix: string): Listing {
-    if (!(this.base instanceof Overlay)) {
-      if (this.base.listing) return this.#withWritten(prefix, this.base.listing(prefix));
-      const keys = [...this.list(prefix)].map(([key]) => key);
-      return { keys, values: keys.map((key) => this.read(key)) };
-    }
-    return this.#withWritten(prefix, this.base.#listing(prefix));
-  }
-
-  #withWritten(prefix: string, listing: Listing): Listing {
-    return this.#writtenKeys(prefix).reduce((changed, key) => patched(changed, key, this.#changes.get(key)!.value), listing);
+  #makeListing(scope: Scope): Listing {
+    const below = this.base instanceof Overlay ? this.base.#listing(scope) : this.base.listing?.(scope);
+    if (below) return merged(below, this.#writtenKeys(scope.prefix).map((key) => [key, this.#changes.get(key)!.value]));
+    const keys = [...this.list(scope.prefix)].map(([key]) => key);
+    return narrowed({ keys, values: keys.map((key) => this.read(key)) }, scope);
   }
 
   #writtenKeys(prefix: string): string[] {
@@ -148,12 +137,4 @@ export class Overlay implements StateReader {
 function textOf(change: Change): string | undefined {
   if (change.value === undefined) return undefined;
   return (change.text ??= canonicalJson(change.value));
-}
-
-function patched({ keys, values }: Listing, key: string, value: unknown): Listing {
-  const at = lowerBound(keys, key);
-  const present = keys[at] === key ? 1 : 0;
-  if (value === undefined) return present ? { keys: keys.toSpliced(at, 1), values: values.toSpliced(at, 1) } : { keys, values };
-  if (present) return { keys, values: values.with(at, value) };
-  return { keys: keys.toSpliced(at, 0, key), values: values.toSpliced(at, 0, value) };
 }

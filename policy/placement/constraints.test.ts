@@ -14,7 +14,7 @@ const nodes = [zoned('a1', 'a'), zoned('a2', 'a'), zoned('b1', 'b'), zoned('c1',
 const on = (node: string, labels: Record<string, string> = {}, given: Partial<PlacedPod> = {}): PlacedPod => ({
   uid: `${node}-${JSON.stringify(labels)}`, namespace: 'payments', name: 'p', node, labels, priority: 0, cpuMillis: 100, memoryBytes: 100, storageBytes: 0, ...given,
 });
-const others = (...placed: PlacedPod[]): Others => ({ placed: () => placed, repelling: placed.filter(({ awayFromPods }) => awayFromPods) });
+const others = (...placed: PlacedPod[]): Others => ({ placed: (only) => placed.filter(({ namespace }) => only === undefined || namespace === only), repelling: placed.filter(({ awayFromPods }) => awayFromPods) });
 const term = (app: string, given: Partial<PodTerm> = {}): PodTerm => ({ topologyKey: ZONE, namespaces: ['payments'], selector: { matchLabels: { app } }, ...given });
 const asking = (constraints: PodConstraints, pod = {}) => someFacts({ pod: { constraints, ...pod } });
 const zoneOf = (name: string | null) => nodes.find((node) => node.name === name)?.zone ?? null;
@@ -24,6 +24,7 @@ describe('required terms', () => {
   it.each<[string, PodConstraints, object, Others, (string | null)[]]>([
     ['near a pod', { nearPods: [term('db')] }, {}, others(on('b1', { app: 'db' })), ['b']],
     ['near no pod of another namespace', { nearPods: [term('db')] }, {}, others(on('b1', { app: 'db' }, { namespace: 'other' })), [null]],
+    ['near a pod of another namespace that it names', { nearPods: [term('db', { namespaces: ['other'] })] }, {}, others(on('b1', { app: 'db' }, { namespace: 'other' })), ['b']],
     ['the first of its kind begins anywhere', { nearPods: [term('web')] }, { labels: web }, others(on('b1', { app: 'db' })), ['a', 'b', 'c']],
     ['the second goes to the first', { nearPods: [term('web')] }, { labels: web }, others(on('c1', web)), ['c']],
     ['away from a pod', { awayFromPods: [term('web')] }, {}, others(on('a1', web), on('c1', web)), ['b']],

@@ -50,8 +50,8 @@ export interface Neighbourhood {
 
 /** Other pods, and the nodes that a pod is spread over. */
 export interface Surroundings {
-  /** All of them; asked for only when the pod has constraints on others. */
-  placed: () => readonly PlacedPod[];
+  /** All of them, or at least those of a namespace; asked for only when the pod has constraints on others. */
+  placed: (namespace?: string) => readonly PlacedPod[];
   /** Those that keep others away. */
   repelling: readonly PlacedPod[];
   /** Whether the pod is spread over the node; until version 2 of the ledger's rules, these were also nodes where it cannot be, and it waited for ever. */
@@ -101,7 +101,8 @@ export function neighbourhood({ pod, object: { namespace } }: AdmissionFacts, no
   const own = nearPods.length + awayFromPods.length + preferredPods.length + spread.length + ports.length > 0;
   if (!own && others.repelling.length === 0) return undefined;
   const byName = new Map(nodes.map((node) => [node.name, node]));
-  const placed = own ? others.placed() : [];
+  const looksBeyond = ports.length > 0 || [...nearPods, ...awayFromPods, ...preferredPods].some(({ namespaces }) => namespaces.some((other) => other !== namespace));
+  const placed = own ? others.placed(looksBeyond ? undefined : namespace) : [];
   const me = { namespace, labels: pod!.labels };
   const counted = <Term extends PodTerm>(term: Term): Counted<Term> => {
     const isMeant = termSelecting(term);

@@ -1,6 +1,6 @@
 // Where an admitted pod would run now: the recorded facts are evaluated again under the policies in force, and the node follows from the state.
 import { evaluate } from '../../../policy/evaluate.js';
-import { selects } from '../../../policy/labelSelector.js';
+import { selecting } from '../../../policy/labelSelector.js';
 import { place } from '../../../policy/placement/place.js';
 import { preemption, type Preemption } from '../../../policy/placement/preempt.js';
 import { refusedAnywhere } from '../../../policy/placement/refusals.js';
@@ -34,7 +34,8 @@ function clusterNodes(state: Overlay, { clusters }: PolicySet, name: string | nu
   if (!cluster) throw new Refusal('UnknownCluster', `EncCluster ${name}, which admitted the pod, is not registered any more`);
   const cordoned = cordonedNodes(state);
   const removed = removedSubjects(state);
-  return allNodes(state).filter((node) => selects(cluster.spec.nodeSelector, node.labels) && !cordoned.has(node.name) && (removed.size === 0 || !removed.has(nodeParticipant(node.name))));
+  const isSelected = selecting(cluster.spec.nodeSelector);
+  return allNodes(state).filter((node) => isSelected(node.labels) && !cordoned.has(node.name) && (removed.size === 0 || !removed.has(nodeParticipant(node.name))));
 }
 
 function mustHaveLiveOwner(state: Overlay, { workload, object }: AdmissionFacts): void {
@@ -56,7 +57,7 @@ function chooseFree(state: Overlay, block: BlockContext, { facts, volumes }: Ask
   const { set } = block.policy;
   if (refusedAnywhere(set, facts)) return { choice: { node: null, refused: true, message: evaluate(set, facts).message, nodes: [] }, nodes: [] };
   const nodes = withoutNominated(state, clusterNodes(state, set, facts.cluster), facts);
-  const { node, message, explanation } = place(nodes, set, facts, { placed: () => placedPods(state), repelling: repellingPods(state), version: protocolAt(state, block.height), volumes });
+  const { node, message, explanation } = place(nodes, set, facts, { placed: (namespace) => placedPods(state, namespace), repelling: repellingPods(state, block, facts.object.namespace), version: protocolAt(state, block.height), volumes });
   return { choice: { node, refused: false, message, nodes: explanation }, nodes };
 }
 

@@ -55,7 +55,8 @@ export function renewPlaced(state: Overlay, block: BlockContext): void {
   }
 }
 
-export const placedPods = (state: Overlay): readonly PlacedPod[] => state.records<PlacedPod>(PLACED);
+/** Of one namespace, or all. */
+export const placedPods = (state: Overlay, namespace?: string): readonly PlacedPod[] => state.records<PlacedPod>(PLACED, namespace);
 
-/** Those with anti-affinity, which binds pods that know nothing of it. */
-export const repellingPods = (state: Overlay): readonly PlacedPod[] => state.records<PlacedPod>(REPELLING);
+/** Those whose anti-affinity may bind a pod of the namespace, which knows nothing of it. */
+export const repellingPods = (state: Overlay, { height }: BlockContext, namespace: string): readonly PlacedPod[] => state.records<PlacedPod>(REPELLING, protocolAt(state, height) < 2 ? undefined : namespace);
