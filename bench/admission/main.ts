@@ -1,9 +1,10 @@
-// `make bench-admission`: the same pod creates on one API server without a webhook, with a ValidatingAdmissionPolicy, with Kyverno, and with ours.
+// `make bench-admission`: the same pod creates on one API server without a webhook, with a ValidatingAdmissionPolicy, with Kyverno, with a hollow program of our design, and with ours.
 import { startControlPlane } from '../../e2e/cluster/controlPlane.js';
 import { freePorts } from '../../chain/node/testing/freePorts.js';
 import { kubectlFor, must, type Kubectl } from '../../e2e/stack/kubectl.js';
 import { until } from '../../chain/node/testing/processSet.js';
 import { LABELS } from '../../api/labels.js';
+import { startHollow } from '../hollow/startHollow.js';
 import { memoryOf, processorSeconds } from '../processFigures.js';
 import { writeTable, type Measured } from './table.js';
 import { startKyverno } from './kyverno.js';
@@ -60,6 +61,16 @@ try {
       all.push(...(await measure('Kyverno', pods, true, [kyverno.pid])));
     } finally {
       await kyverno.stop();
+    }
+  }
+  if (!only || only.includes('hollow')) {
+    // f + 1 of four.
+    const hollow = await startHollow({ kubeconfig: plane.kubeconfig, folder: plane.folder, validators: 2 });
+    try {
+      await until('the hollow webhook to be asked', () => pods.refuses());
+      all.push(...(await measure('hollow', pods, true, hollow.pids)));
+    } finally {
+      await hollow.stop();
     }
   }
   if (!only || only.includes('ours')) {

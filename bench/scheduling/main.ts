@@ -1,4 +1,4 @@
-// `make bench-scheduling`: kube-scheduler as it is, kube-scheduler without its limits, then ours with every check on, on one API server in one run.
+// `make bench-scheduling`: kube-scheduler as it is, kube-scheduler without its limits, a hollow program of our design, then ours with every check on, on one API server in one run.
 import { mkdirSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { Command } from 'commander';
@@ -16,6 +16,7 @@ import { withStory } from '../../e2e/story/context.js';
 import { agreementIsDeployed, clusterRegisters, policiesBecomeActive } from '../../e2e/story/facts/foundations.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
 import { kubeApiFromFile } from '../../kube/kubeApiFromFile.js';
+import { startHollow } from '../hollow/startHollow.js';
 import { quantile, writeResults, type Row } from '../results.js';
 import { PeerScheduler } from './peerScheduler.js';
 import { processorTime, spentOn } from './processorTime.js';
@@ -41,7 +42,9 @@ const OURS: PodTemplate = {
 
 const fleet = (count: number): NodeSpec[] =>
   Array.from({ length: count }, (_, i) => ({ name: `fleet-${String(i).padStart(3, '0')}`, region: REGIONS[i % REGIONS.length]!, kind: 'kwok' }));
-const names = (prefix: string, count: number): string[] => Array.from({ length: count }, (_, i) => `${prefix}-${i}`);
+let named = 0;
+/** Never the same twice: kwok deletes by name, at times a minute late. */
+const names = (prefix: string, count: number): string[] => Array.from({ length: count }, () => `${prefix}-${named++}`);
 
 interface Measured {
   load: PodRun;
@@ -61,6 +64,14 @@ async function measurePods(api: KubeApi, template: PodTemplate, pods: number, st
 async function measurePeer(api: KubeApi, peer: PeerScheduler, { pods, stateDir }: Settings, limits?: { qps: number; burst: number }): Promise<Measured> {
   await peer.start(limits);
   const measured = await measurePods(api, PLAIN, pods, stateDir);
+  await removePods(api, PLAIN.namespace);
+  return measured;
+}
+
+/** Without any validator. */
+async function measureHollow(api: KubeApi, kubeconfig: string, nodes: readonly NodeSpec[], { pods, stateDir }: Settings): Promise<Measured> {
+  const hollow = await startHollow({ kubeconfig, folder: stateDir, validators: 0, binds: { namespace: PLAIN.namespace, nodes: nodes.map(({ name }) => name) } });
+  const measured = await measurePods(api, PLAIN, pods, stateDir).finally(() => hollow.stop());
   await removePods(api, PLAIN.namespace);
   return measured;
 }
@@ -130,6 +141,7 @@ async function measure(settings: Settings): Promise<void> {
       ? [
           { name: 'kube-scheduler, defaults', ...(await progress.step('kube-scheduler with its defaults', () => measurePeer(api, peer, settings))) },
           { name: 'kube-scheduler, QPS 2,000', ...(await progress.step('kube-scheduler with QPS 2,000', () => measurePeer(api, peer, settings, { qps: 2_000, burst: 4_000 }))) },
+          { name: 'hollow', ...(await progress.step('the hollow program', () => peer.stop().then(() => measureHollow(api, plainCluster.kubeconfig, fleetNodes, settings)))) },
         ]
       : [];
     const cluster = await up(layout, { validators: VALIDATORS, blockTime: '2s', finalityThreshold: 67, nodes: fleetNodes }, progress);
