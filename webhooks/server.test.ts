@@ -112,6 +112,10 @@ describe('the HTTPS port', () => {
 
   const closed = (socket: NodeJS.EventEmitter) => new Promise<void>((resolve) => socket.once('close', () => resolve()).on('error', () => undefined));
 
+  it('leaves it to the API server to close an idle connection, which does so after 90 s', () => {
+    expect(server.keepAliveTimeout).toBeGreaterThan(90_000);
+  });
+
   it('closes a connection that speaks no TLS', async () => {
     const socket = connect(portOf(server), '127.0.0.1');
     socket.write('GET / HTTP/1.1\r\n\r\n');

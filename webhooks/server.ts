@@ -15,7 +15,8 @@ const HEADERS_TIMEOUT_MS = 5_000;
 const REQUEST_TIMEOUT_MS = 10_000;
 /** Node looks for requests that take too long only so often. */
 const CHECK_CONNECTIONS_MS = 5_000;
-const KEEP_ALIVE_MS = 60_000;
+/** Longer than the API server keeps an idle connection (90 s, Go's default): a review that it sends into one that is just being closed is not repeated, and refuses its request. */
+const KEEP_ALIVE_MS = 120_000;
 const MAX_CONNECTIONS = 1_024;
 const MAX_HEADER_BYTES = 16 * 1024;
 

@@ -57,7 +57,7 @@ function webhook({ certificate, key, validators }: Extract<Part, { is: 'webhook'
     await acknowledged?.(JSON.stringify([uid, object.spec, allowed]));
     return JSON.stringify({ apiVersion: 'admission.k8s.io/v1', kind: 'AdmissionReview', response: { uid, allowed } });
   };
-  return https.createServer({ cert: certificate, key, keepAliveTimeout: 60_000 }, (request, response) =>
+  return https.createServer({ cert: certificate, key, keepAliveTimeout: 120_000 }, (request, response) =>
     void text(request).then(answer).then((review) => response.setHeader('content-type', 'application/json').end(review)));
 }
 
