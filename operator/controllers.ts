@@ -7,7 +7,9 @@ import type { ValidatorWatch } from './encCluster/validatorWatch.js';
 import type { AdmissionBook } from './enforcement/admissionBook.js';
 import type { ClusterDns } from './enforcement/clusterDns.js';
 import { EnforcementReconciler } from './enforcement/enforcementReconciler.js';
+import { networkPauseMs } from './enforcement/enforcementWatch.js';
 import { NamespaceReconciler } from './enforcement/namespaceReconciler.js';
+import { NetworkGate } from './enforcement/networkGate.js';
 import { NetworkReconciler } from './enforcement/networkReconciler.js';
 import type { NodeRegions } from './enforcement/nodeRegions.js';
 import { ReportReconciler } from './enforcement/reportReconciler.js';
@@ -83,7 +85,7 @@ export interface Parts {
 
 /** A report is read by people: what changes meanwhile is in the same one. */
 const REPORT_AFTER_MS = 1_000;
-/** Of the scheduler: as many as a block may place. With more, busy validators answer too late, and everything is asked twice. */
+/** Each of the scheduler's has one placement under way. Without a limit, busy validators answer too late, and everything is asked twice. */
 const WORKERS = { resource: 4, workload: 8, node: 4, scheduler: 256, enforcement: 8, notices: 16 };
 /** Whoever takes no notices is asked again after seconds, then after minutes. */
 const NOTICE_BACKOFF = { baseMs: 1_000, maxMs: 60_000 };
@@ -131,7 +133,15 @@ export function createControllers(parts: Parts) {
   const nodes = begin(new Controller(new NodeReconciler({ ...parts, node: (name) => informers.nodes.get(name), podsOn }), logger, metrics, { workers: WORKERS.node }));
 
   const waiting = new WaitingPods({ addAfter: (key, ms) => scheduler.queue.addAfter(key, ms) }, () => client.head().height);
-  const schedulerReconciler = new SchedulerReconciler({ client, chain, api, show: new PodShow(api, events), metrics, pod: parts.pod, waiting, isEnforced, regions: parts.regions, usage: parts.usage, lost: parts.lostNodes.why, cure: (pod) => pinCure(podFactsFrom(pod), (part) => informers.nodes.list().map((node) => placeNames(node, part))) });
+  const schedulerReconciler: SchedulerReconciler = new SchedulerReconciler({
+    ...parts,
+    show: new PodShow(api, events),
+    waiting,
+    isEnforced,
+    lost: parts.lostNodes.why,
+    cure: (pod) => pinCure(podFactsFrom(pod), (part) => informers.nodes.list().map((node) => placeNames(node, part))),
+    isNetworkReady: (pod) => networkReconciler.isReadyFor(pod),
+  });
   const scheduler = begin(new Controller(schedulerReconciler, logger, metrics, { workers: WORKERS.scheduler, ...SCHEDULER_BACKOFF }));
 
   const reports = begin(new Controller(new ReportReconciler(api, parts.running, informers.workloads), logger, metrics, { workers: WORKERS.resource }));
@@ -149,7 +159,8 @@ export function createControllers(parts: Parts) {
     // One that failed is due again already.
     if (notices.queue.failures(to) === 0) notices.queue.add(to);
   };
-  const networkReconciler = new NetworkReconciler({ ...parts, ...informers, namespaceLabels, notices: noticeBook, tell });
+  const gate = new NetworkGate({ pass: (namespace) => networks.queue.addAfter(namespace, networkPauseMs(parts.running.countIn(namespace))), wake: (uid) => scheduler.queue.add(uid) });
+  const networkReconciler = new NetworkReconciler({ ...parts, ...informers, namespaceLabels, gate, notices: noticeBook, tell });
   const networks = begin(new Controller(networkReconciler, logger, metrics, { workers: WORKERS.resource }));
   const enforcementReconciler = new EnforcementReconciler({
     ...parts,

@@ -100,11 +100,12 @@ function mayJoin({ own, underWay }: ReturnType<typeof podsOf>): boolean {
 function migrate(seen: Seen): Step {
   const { pod, neighbours, now } = seen;
   const owner = controllerOf(pod);
-  if (owner?.kind !== 'ReplicaSet' || TEMPLATE_HASHES.every((label) => pod.metadata.labels?.[label] === undefined)) return cut(seen);
+  const instead = cut(seen);
+  if (owner?.kind !== 'ReplicaSet' || TEMPLATE_HASHES.every((label) => pod.metadata.labels?.[label] === undefined)) return instead;
   const { own, underWay } = podsOf(owner.uid, neighbours);
   // Nothing serves in that one's place: this one would wait for its turn as long, and may not go on meanwhile either.
   const isStuck = underWay.some(isCut);
-  if (isStuck && cut(seen).do !== 'nothing') return cut(seen);
+  if (isStuck && instead.do !== 'nothing') return instead;
   const isBeside = underWay.length > 0;
   if (isStuck || (isBeside && !mayJoin({ own, underWay }))) return { do: 'nothing', why: 'other pods of its ReplicaSet are being moved', againMs: NEXT_TURN_MS };
   const annotations = {
@@ -112,7 +113,7 @@ function migrate(seen: Seen): Step {
     [SINCE_ANNOTATION]: new Date(now).toISOString(),
     ...(isBeside ? { [BESIDE_ANNOTATION]: 'true' } : {}),
   };
-  return hasRoomFor(annotations, pod) ? { do: 'detach', controller: owner.uid, annotations } : cut(seen);
+  return hasRoomFor(annotations, pod) ? { do: 'detach', controller: owner.uid, annotations } : instead;
 }
 
 /** What cannot be cut off goes: no NetworkPolicy reaches a pod on its node's own network, nor takes back what another one allows. */

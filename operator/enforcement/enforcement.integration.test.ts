@@ -67,10 +67,10 @@ async function joinNode(name: string, region: NodePlace['region']): Promise<void
 }
 
 /** Internal data of the EU, which may go anywhere until a policy says otherwise. */
-async function runWorkload(name: string, replicas = 1): Promise<void> {
+async function runWorkload(name: string, replicas = 1, classification: Workload['spec']['dataClassification'] = 'Internal'): Promise<void> {
   const object = sample('Workload') as Workload & KubeObject;
   object.metadata = { name, namespace: 'payments' };
-  object.spec.dataClassification = 'Internal';
+  object.spec.dataClassification = classification;
   object.spec.agreementRefs = [];
   object.spec.replicas = replicas;
   Object.assign(object.spec.template.spec, { containers: [{ name: 'main', image: 'enc.local/demo:1', resources: { requests: { cpu: '10m' } } }] });
@@ -79,8 +79,8 @@ async function runWorkload(name: string, replicas = 1): Promise<void> {
 
 const podsOf = async (workload: string) => (await admin.get<{ items: Pod[] }>('/api/v1/namespaces/payments/pods', { labelSelector: `enc.metanode.io/workload=${workload}` })).items;
 
-/** As webhook: the next pod is admitted; resolves once it is bound. */
-async function admit(workload: string, known: readonly string[]): Promise<Pod> {
+/** As webhook: the next pod is admitted. */
+async function letIn(workload: string, known: readonly string[]): Promise<Pod> {
   const pod = await soon(async () => {
     const [fresh] = (await podsOf(workload)).filter(({ metadata }) => !known.includes(metadata.uid));
     expect(fresh).toBeDefined();
@@ -90,8 +90,15 @@ async function admit(workload: string, known: readonly string[]): Promise<Pod> {
   const owner = ledger.record<WorkloadRecord>(stateKeys.workload('payments', workload))!;
   const verdict = honestVerdict(client.policySet(), pod, { time: ledger.nextTime, labels, workload: { name: owner.name, uid: owner.uid } });
   client.commit([ledger.sign('webhook', 'admission.verdict', verdict)]);
-  const { name } = pod.metadata;
-  await soon(async () => expect((await inPayments<Pod>(RESOURCES.Pod, name)).spec.nodeName).toBeDefined());
+  return pod;
+}
+
+const bound = ({ metadata: { name } }: Pod) => soon(async () => expect((await inPayments<Pod>(RESOURCES.Pod, name)).spec.nodeName).toBeDefined());
+
+/** Resolves once it is bound. */
+async function admit(workload: string, known: readonly string[]): Promise<Pod> {
+  const pod = await letIn(workload, known);
+  await bound(pod);
   return pod;
 }
 
@@ -298,6 +305,23 @@ describe('a pod that is cut off', () => {
     await soon(() => expect(actionsOf('Pod', pod.metadata.name).at(-1)).toContain('for NetworkPolicy allow-all would open again what is cut'));
     await remove(RESOURCES.NetworkPolicy, 'allow-all');
     await admin.delete(RESOURCES.BisoPolicy.path('sealed'));
+  });
+});
+
+describe('a pod whose data may not go everywhere', () => {
+  it('gets no node while a quota keeps its NetworkPolicy from being made, and says so', async () => {
+    const quotas = '/api/v1/namespaces/payments/resourcequotas';
+    await admin.create(quotas, { metadata: { name: 'none' }, spec: { hard: { 'count/networkpolicies.networking.k8s.io': '0' } } });
+    await soon(async () => expect(await admin.get(`${quotas}/none`)).toHaveProperty('status.used'));
+    await runWorkload('confined', 1, 'Confidential');
+    const pod = await letIn('confined', []);
+    await soon(async () => {
+      const { spec, status } = await inPayments<Pod>(RESOURCES.Pod, pod.metadata.name);
+      expect([spec.nodeName, status?.conditions]).toMatchObject([undefined, [{ type: 'PodScheduled', status: 'False', message: expect.stringMatching(/enc-flows-confidential-eu.*exceeded quota/) as string }]]);
+    });
+    await admin.delete(`${quotas}/none`);
+    await bound(pod);
+    await inPayments(RESOURCES.NetworkPolicy, 'enc-flows-confidential-eu');
   });
 });
 

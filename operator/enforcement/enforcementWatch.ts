@@ -17,8 +17,10 @@ import { subjectKeyOf } from './subjectKey.js';
 
 type Queued = { queue: Pick<WorkQueue, 'add' | 'addAfter'> };
 
-/** Pods come in numbers: what is said of a whole namespace is said once for all that came meanwhile. It takes a look at each of its pods, so where there are many it is said less often. */
-const gatherMs = (pods: number): number => Math.min(1_000, Math.max(100, pods / 4));
+/** Before a pass over a namespace's NetworkPolicies. It takes a look at each pod, so where there are many it is made less often. */
+export const networkPauseMs = (pods: number): number => Math.min(1_000, pods / 4);
+/** Pods come in numbers: what is said of a whole namespace is said once for all that came meanwhile. */
+const GATHER_MS = 100;
 /** Bound, running and ready come one after the other. */
 const SETTLED_MS = 500;
 /** setTimeout takes no more; it is then set again. */
@@ -87,7 +89,7 @@ export class EnforcementWatch {
     if (change.type === 'updated' && !matters(change.old, object)) return;
     // It was judged for this node when it was placed: what its start changes is looked at once.
     queues.enforcement.queue.addAfter(object.metadata.uid, change.type === 'deleted' ? 0 : SETTLED_MS);
-    queues.networks.queue.addAfter(object.metadata.namespace, gatherMs(running.countIn(object.metadata.namespace)));
+    queues.networks.queue.addAfter(object.metadata.namespace, Math.max(GATHER_MS, networkPauseMs(running.countIn(object.metadata.namespace))));
     // A pod that is being moved may have waited for this one.
     for (const one of running.movingIn(object.metadata.namespace)) this.#look(one);
     this.#nextAfter(object);

@@ -150,6 +150,8 @@ function heldBack(flow: Flow, region: string, told: Told | undefined): Flow {
   return { ...flow, open: false, ports: null, why: `nobody took the notice of ${sender.kind} ${sender.name} that rule ${rule} asks for` };
 }
 
+export const flowsPolicyName = ({ classification, sourceRegion }: Pick<Group, 'classification' | 'sourceRegion'>): string => `enc-flows-${classification}-${sourceRegion}`.toLowerCase();
+
 /** None where data may go anywhere: nothing has to be kept apart. */
 function groupPolicy(namespace: string, { classification, sourceRegion, answers, told }: Group, dns: ClusterDns): NetworkPolicy[] {
   if (answers.every(({ anywhere }) => anywhere)) return [];
@@ -165,7 +167,7 @@ function groupPolicy(namespace: string, { classification, sourceRegion, answers,
     egress: [egressToDns(dns), ...flows.filter(([, { open }]) => open).map(([region, flow]) => egressTo(region, flow))],
   };
   const annotations = { [LIGHTS_ANNOTATION]: JSON.stringify(lights), ...(told && { [NOTICES_ANNOTATION]: told.written }) };
-  return [policyOf(namespace, `enc-flows-${classification}-${sourceRegion}`.toLowerCase(), spec, annotations)];
+  return [policyOf(namespace, flowsPolicyName({ classification, sourceRegion }), spec, annotations)];
 }
 
 /** Every NetworkPolicy that the namespace is to have. */

@@ -7,6 +7,7 @@ import type { AdmissionFacts } from '../../policy/types.js';
 import { KubeError } from '../../kube/kubeError.js';
 import type { Pod } from '../../kube/kubeObject.js';
 import { NoticeBook, TOLD_WITHIN_MS } from '../notices/noticeBook.js';
+import { NetworkGate } from './networkGate.js';
 import { CUT_POLICY, LIGHTS_ANNOTATION, MANAGED, type NetworkPolicy } from './networkPolicies.js';
 import { NetworkReconciler, type NetworkSources } from './networkReconciler.js';
 import { RunningPods } from './runningPods.js';
@@ -39,8 +40,11 @@ function start(set = aPolicySet(), admitted: Record<string, AdmissionFacts> = {}
       if (!policies.get(key)?.metadata.finalizers?.length) policies.delete(key);
     },
   };
+  const gated = { passes: [] as string[], woken: [] as string[] };
+  const inForce = { set };
   const reconciler = new NetworkReconciler({
-    client: { policySet: () => set },
+    client: { policySet: () => inForce.set },
+    gate: new NetworkGate({ pass: (namespace) => gated.passes.push(namespace), wake: (uid) => gated.woken.push(uid) }),
     chain: { tell: async () => ({ transactionId: 'r' }) },
     api,
     metrics: { networkPolicies: { inc: () => undefined } },
@@ -54,7 +58,7 @@ function start(set = aPolicySet(), admitted: Record<string, AdmissionFacts> = {}
     tell: (to: string) => told.push(to),
   } as unknown as NetworkSources);
   const label = (cut: boolean) => running.put({ metadata: { uid: 'p', name: 'p', namespace: 'payments', labels: cut ? { [RUNTIME_LABELS.cut]: 'true' } : {} }, spec: {} } as unknown as Pod);
-  return { api, reconciler, running, label, policies, watched, notices, told, cuts: () => [...policies.keys()].filter((key) => key === `payments/${CUT_POLICY}`) };
+  return { api, reconciler, running, gated, inForce, label, policies, watched, notices, told, cuts: () => [...policies.keys()].filter((key) => key === `payments/${CUT_POLICY}`) };
 }
 
 const runs = (uid: string) => ({ metadata: { uid, name: uid, namespace: 'payments' }, spec: { nodeName: 'eu-1' } }) as unknown as Pod;
@@ -157,6 +161,67 @@ describe('what somebody does to keep NetworkPolicies from being put right', () =
     api.patch = (...sent) => (policies.get(flows)?.metadata.annotations?.['fill'] ? Promise.reject(fault) : patch(...sent));
     await reconciler.reconcile('payments');
     expect(policies.get(flows)!.spec['egress']).not.toEqual([{}]);
+  });
+});
+
+describe('a pod that is to be bound', () => {
+  const admitted = { first: someFacts({ time: NOON }), second: someFacts({ time: NOON }), open: someFacts({ time: NOON, data: { classification: 'Public' } }) };
+  function stand() {
+    const started = start(undefined, admitted);
+    const isReady = (uid: string) => {
+      const pod = { metadata: { uid, name: uid, namespace: 'payments' }, spec: {} } as unknown as Pod;
+      started.running.put(pod);
+      return started.reconciler.isReadyFor(pod);
+    };
+    return { ...started, isReady, pass: () => started.reconciler.reconcile('payments') };
+  }
+
+  it('waits for its NetworkPolicy; the next of its kind does not', async () => {
+    const { isReady, pass, gated, policies } = stand();
+    expect([await isReady('first'), gated]).toEqual([false, { passes: ['payments'], woken: [] }]);
+    await pass();
+    expect([[...policies.keys()], gated.woken]).toEqual([['payments/enc-flows-restricted-eu'], ['first']]);
+    expect([await isReady('first'), await isReady('second'), gated.passes]).toEqual([true, true, ['payments']]);
+  });
+
+  it('waits again when the policies have changed', async () => {
+    const { isReady, pass, inForce } = stand();
+    await isReady('first');
+    await pass();
+    inForce.set = aPolicySet();
+    expect(await isReady('second')).toBe(false);
+    await pass();
+    expect(await isReady('second')).toBe(true);
+  });
+
+  it('does not count on a NetworkPolicy that is being removed, for the last of its kind has gone', async () => {
+    const { isReady, pass, running, api, policies } = stand();
+    await isReady('first');
+    await pass();
+    running.remove('first');
+    const remove = api.delete;
+    let meanwhile: boolean | undefined;
+    api.delete = async (path) => {
+      meanwhile = await isReady('second');
+      await remove(path);
+    };
+    await pass();
+    expect([meanwhile, policies.size, await isReady('second')]).toEqual([false, 0, false]);
+    await pass();
+    expect([policies.size, await isReady('second')]).toEqual([1, true]);
+  });
+
+  it('is told why its NetworkPolicy cannot be written, and holds up no pod that needs none', async () => {
+    const { isReady, pass, api, gated } = stand();
+    const { patch } = api;
+    api.patch = () => Promise.reject(new KubeError('Forbidden', 403, 'exceeded quota'));
+    await Promise.all([isReady('first'), isReady('open')]);
+    await expect(pass()).rejects.toThrow('exceeded quota');
+    await expect(isReady('first')).rejects.toThrow(/enc-flows-restricted-eu.*exceeded quota/);
+    expect(await isReady('open')).toBe(true);
+    api.patch = patch;
+    await pass();
+    expect([gated.woken, await isReady('first')]).toEqual([['first', 'open', 'first'], true]);
   });
 });
 

@@ -12,6 +12,7 @@ import { cutText } from '../../receipts/write/buildStatement.js';
 import type { ChainWriter } from '../ledger/chainWriter.js';
 import type { Informer } from '../../kube/informer.js';
 import type { PassResult, Reconciler } from '../runtime/controller.js';
+import { describeError } from '../../kube/describeError.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
 import { isKubeError, isTooLarge } from '../../kube/kubeError.js';
 import { RESOURCES, type Pod } from '../../kube/kubeObject.js';
@@ -23,7 +24,8 @@ import { nextLate, readOwed, toldOf, type NoticeBook, type Owed } from '../notic
 import { isOver } from '../scheduler/decide.js';
 import type { AdmissionBook } from './admissionBook.js';
 import type { ClusterDns } from './clusterDns.js';
-import { answerTo, CUT_POLICY, cutPolicy, labelsAskedFor, LIGHTS_ANNOTATION, nextEnd, nextWindow, NOTICES_ANNOTATION, wantedPolicies, type Answer, type Group, type How, type NetworkPolicy } from './networkPolicies.js';
+import { NetworkPolicyPending, type NetworkGate, type Written } from './networkGate.js';
+import { answerTo, CUT_POLICY, cutPolicy, flowsPolicyName, labelsAskedFor, LIGHTS_ANNOTATION, nextEnd, nextWindow, NOTICES_ANNOTATION, wantedPolicies, type Answer, type Group, type How, type NetworkPolicy } from './networkPolicies.js';
 import type { RunningPods } from './runningPods.js';
 
 export interface NetworkSources {
@@ -38,6 +40,7 @@ export interface NetworkSources {
   networkPolicies: Informer<NetworkPolicy>;
   namespaceLabels: (name: string) => Record<string, string> | undefined;
   dns?: ClusterDns | undefined;
+  gate: NetworkGate;
   notices: NoticeBook;
   /** There is a notice for this recipient. */
   tell: (to: string) => void;
@@ -52,7 +55,7 @@ interface Change {
 /** Pods that ask the same are answered alike; `asked`: keys of the labels that matter. Without them an expression may read anything of the pod, and who made it. */
 function questionOf({ data, pod, user }: AdmissionFacts, asked: ReadonlySet<string> | undefined): string {
   const sender = asked ? [...asked].map((key) => pod!.labels[key] ?? null) : [pod, user];
-  return JSON.stringify([data!.operationType, sender, data!.regulations, data!.agreements]);
+  return JSON.stringify([data!.classification, data!.sourceRegion, data!.operationType, sender, data!.regulations, data!.agreements]);
 }
 
 /** Each pod's question is the same until the policies change, and a busy namespace asks for all of them every moment. */
@@ -85,6 +88,17 @@ interface Questions {
 interface Answers {
   group: Group;
   notices: Notice[];
+}
+
+/** What became of each question; `faults`: by the name of a NetworkPolicy, why it could not be written. */
+function writtenOf(asked: readonly Questions[], faults: ReadonlyMap<string, unknown>): Written {
+  const written: Written = new Map();
+  for (const { group, questions } of asked) {
+    const name = flowsPolicyName(group);
+    const fault = faults.has(name) ? `NetworkPolicy ${name}, without which the pod could send anywhere, cannot be written: ${describeError(faults.get(name)).message}` : null;
+    for (const question of questions.keys()) written.set(question, fault);
+  }
+  return written;
 }
 
 /** Whose pods ask it, one for each kind and name. */
@@ -145,7 +159,8 @@ export class NetworkReconciler implements Reconciler {
   constructor(private readonly sources: NetworkSources) {}
 
   async reconcile(namespace: string): Promise<PassResult> {
-    const wanted = await this.#wanted(namespace);
+    const set = this.sources.client.policySet();
+    const wanted = await this.#wanted(namespace, set);
     const changes: Change[] = [];
     for (const policy of this.#present(namespace)) {
       const { name } = policy.metadata;
@@ -154,15 +169,27 @@ export class NetworkReconciler implements Reconciler {
       if (!isCutting && !wanted.policies.some(({ metadata }) => metadata.name === name)) changes.push(await this.#remove(policy));
     }
     // Each by itself: whoever keeps one from being made, as by a quota, keeps no other.
-    const faults: unknown[] = [];
+    const faults = new Map<string, unknown>();
     for (const policy of wanted.policies) {
-      const change = await this.#apply(policy).catch((error: unknown) => void faults.push(error));
+      const change = await this.#apply(policy).catch((error: unknown) => void faults.set(policy.metadata.name, error));
       if (change) changes.push(change);
     }
+    this.sources.gate.wrote(namespace, set, writtenOf(wanted.asked, faults));
     const again = wanted.nextEnd === undefined ? {} : { againMs: Math.min(LONGEST_WAIT_MS, Math.max(0, wanted.nextEnd - this.sources.now())) };
     const receipt = changes.length > 0 ? { receiptId: await this.#report(namespace, changes) } : { quiet: 'its NetworkPolicies are as the traffic light wants them' };
-    if (faults.length > 0) throw faults[0];
+    for (const fault of faults.values()) throw fault;
     return { ...receipt, ...again };
+  }
+
+  /** Whether what limits a pod's flows is written; if not, the gate wakes it. Throws NetworkPolicyPending where that cannot be done. */
+  async isReadyFor({ metadata }: Pod): Promise<boolean> {
+    const { admissions, client, gate, namespaceLabels } = this.sources;
+    const facts = await admissions.of(metadata.uid);
+    const set = client.policySet();
+    const labels = namespaceLabels(metadata.namespace);
+    if (!facts?.data || !facts.pod || (labels && enforcingCluster(set, { name: metadata.namespace, labels }) === null)) return true;
+    if (!labels) throw new NetworkPolicyPending(`the operator has not heard of namespace ${metadata.namespace} yet`);
+    return gate.lets(metadata, this.#bookOf(set).of(facts), set);
   }
 
   /** Before a pod is labelled: so that it is cut off from the moment on at which it is. */
@@ -183,18 +210,18 @@ export class NetworkReconciler implements Reconciler {
     return this.sources.networkPolicies.list().filter(({ metadata }) => metadata.namespace === namespace);
   }
 
-  async #wanted(namespace: string): Promise<{ policies: NetworkPolicy[]; nextEnd: number | undefined }> {
-    const { client, running, namespaceLabels, encClusters } = this.sources;
-    const set = client.policySet();
+  async #wanted(namespace: string, set: PolicySet): Promise<{ policies: NetworkPolicy[]; asked: Questions[]; nextEnd: number | undefined }> {
+    const { running, namespaceLabels, encClusters } = this.sources;
     const labels = namespaceLabels(namespace) ?? {};
     const cluster = enforcingCluster(set, { name: namespace, labels });
     if (cluster === null) {
       this.#owed(namespace, [], 0);
-      return { policies: [], nextEnd: undefined };
+      return { policies: [], asked: [], nextEnd: undefined };
     }
     const elsewhere = enforcedByNetwork(encClusters.get(cluster)?.metadata.annotations);
     const time = this.sources.now();
-    const answers = await answered(await this.#questions(namespace, set), { name: namespace, labels }, set, { time, elsewhere });
+    const asked = await this.#questions(namespace, set);
+    const answers = await answered(asked, { name: namespace, labels }, set, { time, elsewhere });
     const owed = this.#owed(namespace, answers.flatMap(({ notices }) => notices), time);
     const groups = answers.map(({ group }) => ({ ...group, told: toldOf(owed.filter(({ notice }) => notice.classification === group.classification && notice.sourceRegion === group.sourceRegion), time) }));
     const cutting = this.#cutting.get(namespace) ?? 0;
@@ -202,7 +229,7 @@ export class NetworkReconciler implements Reconciler {
     if (!isCutting) this.#cutting.delete(namespace);
     const anyCut = isCutting || running.inNamespace(namespace).some(({ metadata }) => metadata.labels?.[RUNTIME_LABELS.cut] === 'true');
     const ends = [nextEnd(groups, time), nextLate(owed, time), groups.length > 0 ? nextWindow(set, time) : undefined, isCutting ? cutting : undefined].filter((end) => end !== undefined);
-    return { policies: wantedPolicies(namespace, groups, anyCut, this.sources.dns), nextEnd: ends.length > 0 ? Math.min(...ends) : undefined };
+    return { policies: wantedPolicies(namespace, groups, anyCut, this.sources.dns), asked, nextEnd: ends.length > 0 ? Math.min(...ends) : undefined };
   }
 
   /** Notices that the namespace's flows call for; those that wait are sent. */
@@ -215,11 +242,13 @@ export class NetworkReconciler implements Reconciler {
 
   /** Pods of one class and region ask few distinct questions; each is asked once. */
   async #questions(namespace: string, set: PolicySet): Promise<Questions[]> {
-    if (this.#book?.set !== set) this.#book = new QuestionBook(set);
-    const book = this.#book;
+    const { running, admissions, gate } = this.sources;
+    const lookedUp = await this.#lookUp(running.inNamespace(namespace));
+    // Nothing is awaited from here on: a pod that the gate has let through is among these.
+    const book = this.#bookOf(set);
     const groups = new Map<string, Questions>();
-    for (const pod of this.sources.running.inNamespace(namespace)) {
-      const facts = this.sources.admissions.known(pod.metadata.uid) ?? (await this.#lookedUp(pod));
+    for (const pod of running.inNamespace(namespace)) {
+      const facts = admissions.known(pod.metadata.uid) ?? lookedUp.get(pod.metadata.uid);
       if (!facts?.data || !facts.pod) continue;
       const { classification, sourceRegion } = facts.data;
       const key = `${classification}/${sourceRegion}`;
@@ -231,12 +260,25 @@ export class NetworkReconciler implements Reconciler {
       entry.questions.set(text, question);
       groups.set(key, entry);
     }
-    return [...groups.values()];
+    const asked = [...groups.values()];
+    gate.keep(namespace, (question) => asked.some(({ questions }) => questions.has(question)));
+    return asked;
+  }
+
+  #bookOf(set: PolicySet): QuestionBook {
+    if (this.#book?.set !== set) this.#book = new QuestionBook(set);
+    return this.#book;
   }
 
   /** What runs is looked up where it is not remembered, as after a start: passed over, its flows would be open. */
-  async #lookedUp(pod: Pod): Promise<AdmissionFacts | undefined> {
-    return pod.spec.nodeName === undefined || isOver(pod) ? undefined : this.sources.admissions.of(pod.metadata.uid);
+  async #lookUp(pods: readonly Pod[]): Promise<Map<string, AdmissionFacts | undefined>> {
+    const { admissions } = this.sources;
+    const found = new Map<string, AdmissionFacts | undefined>();
+    for (const pod of pods) {
+      const { uid } = pod.metadata;
+      if (pod.spec.nodeName !== undefined && !isOver(pod) && !admissions.known(uid)) found.set(uid, await admissions.of(uid));
+    }
+    return found;
   }
 
   async #apply(policy: NetworkPolicy): Promise<Change | undefined> {

@@ -53,6 +53,8 @@ export interface SchedulerSources {
   lost: (node: string) => string | undefined;
   /** What helps a pod that waits for a node with other labels; undefined when that is not known. */
   cure: (pod: Pod) => string | undefined;
+  /** Whether the NetworkPolicy that limits a pod's flows is written; if not, the pod is queued again when it is. Throws NetworkPolicyPending. */
+  isNetworkReady: (pod: Pod) => Promise<boolean>;
 }
 
 interface Memory {
@@ -120,7 +122,7 @@ export class SchedulerReconciler implements Reconciler {
   async showFailure(uid: string, { code, message }: { code: string; message: string }): Promise<void> {
     const pod = this.sources.pod(uid);
     if (!pod || pod.spec.nodeName || code === NOT_ADMITTED) return;
-    await (code === 'VolumePending' ? this.sources.show.failed(pod, 'Unschedulable', message) : this.sources.show.failed(pod, 'SchedulerError', `${code}: ${message}`));
+    await (code === 'VolumePending' || code === 'NetworkPolicyPending' ? this.sources.show.failed(pod, 'Unschedulable', message) : this.sources.show.failed(pod, 'SchedulerError', `${code}: ${message}`));
   }
 
   /** Whether the placement of a pod has ended, so that the ledger counts nothing of what it holds while it is there. */
@@ -271,6 +273,7 @@ export class SchedulerReconciler implements Reconciler {
     const { targetNode, height, message } = decision!;
     const region = await this.sources.regions.of(targetNode);
     await claimVolumes(this.sources.api, pod, targetNode, this.#takenVolumes);
+    if (!(await this.sources.isNetworkReady(pod))) return { quiet: 'it waits for the NetworkPolicies of its namespace' };
     if ((await this.#bindings.through(() => bindPod(this.sources.api, pod, targetNode, region))) === 'gone') return { quiet: 'the pod is gone' };
     memory.bound = true;
     this.sources.metrics.boundSeconds.observe((performance.now() - firstSeen) / 1000);
