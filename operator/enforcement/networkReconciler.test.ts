@@ -150,6 +150,14 @@ describe('what somebody does to keep NetworkPolicies from being put right', () =
     expect([...policies.keys()]).toEqual([]);
   });
 
+  it('keeps none from being made: a webhook that lets no other be deleted', async () => {
+    const { reconciler, running, policies, api } = start(undefined, restricted, undefined, new Map([['payments/open', open]]));
+    running.put(runs('restricted'));
+    api.delete = () => Promise.reject(new KubeError('Forbidden', 403, 'denied the request'));
+    await expect(reconciler.reconcile('payments')).rejects.toThrow('denied the request');
+    expect([...policies.keys()]).toContain(flows);
+  });
+
   it.each([
     ['annotations', new KubeError('Invalid', 422, 'metadata.annotations: Too long')],
     ['labels', new KubeError('Http500', 500, 'etcdserver: request is too large')],

@@ -95,7 +95,7 @@ function writtenOf(asked: readonly Questions[], faults: ReadonlyMap<string, unkn
   const written: Written = new Map();
   for (const { group, questions } of asked) {
     const name = flowsPolicyName(group);
-    const fault = faults.has(name) ? `NetworkPolicy ${name}, without which the pod could send anywhere, cannot be written: ${describeError(faults.get(name)).message}` : null;
+    const fault = faults.has(name) ? `NetworkPolicy ${name}, which says where the pod may send, cannot be written: ${describeError(faults.get(name)).message}` : null;
     for (const question of questions.keys()) written.set(question, fault);
   }
   return written;
@@ -162,18 +162,19 @@ export class NetworkReconciler implements Reconciler {
     const set = this.sources.client.policySet();
     const wanted = await this.#wanted(namespace, set);
     const changes: Change[] = [];
+    const faults = new Map<string, unknown>();
+    // Each by itself: whoever keeps one from being made or removed, as by a quota, keeps no other.
+    const attempt = async ({ metadata }: NetworkPolicy, writing: Promise<Change | undefined>): Promise<void> => {
+      const change = await writing.catch((error: unknown) => void faults.set(metadata.name, error));
+      if (change) changes.push(change);
+    };
     for (const policy of this.#present(namespace)) {
       const { name } = policy.metadata;
       // Asked for since it was decided what is wanted.
       const isCutting = name === CUT_POLICY && (this.#cutting.get(namespace) ?? 0) > this.sources.now();
-      if (!isCutting && !wanted.policies.some(({ metadata }) => metadata.name === name)) changes.push(await this.#remove(policy));
+      if (!isCutting && !wanted.policies.some(({ metadata }) => metadata.name === name)) await attempt(policy, this.#remove(policy));
     }
-    // Each by itself: whoever keeps one from being made, as by a quota, keeps no other.
-    const faults = new Map<string, unknown>();
-    for (const policy of wanted.policies) {
-      const change = await this.#apply(policy).catch((error: unknown) => void faults.set(policy.metadata.name, error));
-      if (change) changes.push(change);
-    }
+    for (const policy of wanted.policies) await attempt(policy, this.#apply(policy));
     this.sources.gate.wrote(namespace, set, writtenOf(wanted.asked, faults));
     const again = wanted.nextEnd === undefined ? {} : { againMs: Math.min(LONGEST_WAIT_MS, Math.max(0, wanted.nextEnd - this.sources.now())) };
     const receipt = changes.length > 0 ? { receiptId: await this.#report(namespace, changes) } : { quiet: 'its NetworkPolicies are as the traffic light wants them' };
