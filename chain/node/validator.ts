@@ -297,7 +297,7 @@ export class Validator {
   #announced(from: number, ids: string[]): void {
     this.#gossip.announced(from, ids);
     const address = this.#set.validators[this.#roster.indexIn(this.#set, from)]?.address;
-    if (address !== undefined) for (const id of ids) this.#withholding.acknowledged(id, address, this.#chain.height);
+    if (address !== undefined) for (const id of ids) this.#withholding.acknowledged(id, address, this.#chain.height, this.#sync.heightOf(from));
   }
 
   #peerCame(from: number): void {

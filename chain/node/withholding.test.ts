@@ -35,6 +35,13 @@ describe('Withholding', () => {
     expect(watch.report().count).toBe(0);
   });
 
+  it('does not name who is ahead for blocks that it made before it said so, and watches the others whatever height it claims', () => {
+    const { watch, block } = start();
+    watch.acknowledged('a', 'v1', 10, 20);
+    watch.acknowledged('b', 'v2', 10);
+    expect([block(14, 'v2'), block(21, 'v1'), block(23, 'v1')]).toEqual([['b'], [], ['a']]);
+  });
+
   it('forgets what is executed, expired, or was never here', () => {
     const { watch, block, here } = start(['a']);
     for (const id of ['a', 'never']) watch.acknowledged(id, 'v1', 1);

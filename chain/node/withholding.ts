@@ -44,10 +44,10 @@ export class Withholding {
   /** `isWaiting`: it can still be executed and is in no block. */
   constructor(private readonly isWaiting: (id: string) => boolean) {}
 
-  /** The validator at that address says that it has it, while `height` is the head. */
-  acknowledged(id: string, address: string, height: number): void {
+  /** The validator at that address says that it has it, while `height` is the head here and `theirs` there: the blocks between were made before. */
+  acknowledged(id: string, address: string, height: number, theirs = height): void {
     const kept = this.#kept.get(id) ?? { since: height, acknowledgedBy: new Map() };
-    if (!kept.acknowledgedBy.has(address)) kept.acknowledgedBy.set(address, { from: height, withheld: false });
+    if (!kept.acknowledgedBy.has(address)) kept.acknowledgedBy.set(address, { from: Math.max(height, theirs), withheld: false });
     this.#kept.set(id, kept);
     if (this.#kept.size > MAX_KEPT) this.#kept.delete(this.#kept.keys().next().value!);
   }
