@@ -92,6 +92,13 @@ spec:
           annotations:
             summary: A node runs a pod that the API server does not know; no policy applies to it.
             runbook_url: {{ $runbooks }}/hidden-pod.md
+        - alert: NetworkPolicyFailing
+          expr: sum(increase(enc_operator_passes_total{controller="NetworkPolicy",result!~"acted|quiet"}[3m])) > 0
+          for: 10m
+          labels: { severity: critical }
+          annotations:
+            summary: The operator cannot write a namespace's NetworkPolicies. Flows that traffic rules close may be open.
+            runbook_url: {{ $runbooks }}/network-policy-failing.md
         - alert: CertificateExpiry
           expr: min(enc_webhook_certificate_expiry_seconds) - time() < 7 * 86400
           for: 1h
