@@ -1,6 +1,7 @@
 // What the kubelet and Prometheus ask a program: /healthz, /readyz and /metrics. Without a web framework: at rest, probes are much of what a program does.
 import type { Server } from 'node:http';
 import { Registry } from 'prom-client';
+import { shareConnections } from './fairShare.js';
 import { http } from './http.js';
 
 export interface Health {
@@ -13,7 +14,6 @@ export interface Health {
 const REQUEST_MS = 5_000;
 const CHECK_EVERY_MS = 5_000;
 const MAX_HEADER_BYTES = 8 * 1024;
-/** Not few: whoever holds them all fails the liveness probe. */
 const MAX_CONNECTIONS = 1_024;
 
 /** Not listening yet. Any other path is 404, any method but GET and HEAD 405. `checkEveryMs`: how often connections are closed whose request is late. */
@@ -38,6 +38,6 @@ export function createHealthServer(health: Health, checkEveryMs = CHECK_EVERY_MS
         return send(404, 'there are /healthz, /readyz and /metrics\n');
     }
   });
-  server.maxConnections = MAX_CONNECTIONS;
+  shareConnections(server, MAX_CONNECTIONS);
   return server;
 }

@@ -5,7 +5,8 @@ import { connect, type AddressInfo } from 'node:net';
 import os from 'node:os';
 import path from 'node:path';
 import tls from 'node:tls';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { shareConnections } from '../api/fairShare.js';
 import { issueCertificate, makeAuthority, type PemPair } from '../e2e/cluster/pki/certificates.js';
 import { allowQuietly } from './admission/review.js';
 import { createLogger } from './logger.js';
@@ -114,6 +115,17 @@ describe('the HTTPS port', () => {
 
   it('leaves it to the API server to close an idle connection, which does so after 90 s', () => {
     expect(server.keepAliveTimeout).toBeGreaterThan(90_000);
+  });
+
+  it('answers the API server while another address holds all connections, and counts none that has ended', async () => {
+    const small = createHttpsServer(createApp(answers, metrics, logger), serving);
+    shareConnections(small, 4);
+    await listen(small);
+    onTestFinished(() => small.close().closeAllConnections());
+    const held = Array.from({ length: 5 }, () => connect({ port: portOf(small), host: '127.0.0.1', localAddress: '127.0.0.2' }).resume());
+    await Promise.race(held.map(closed));
+    for (let times = 0; times < 10; times++) expect((await send(review, { to: small })).status).toBe(200);
+    for (const socket of held) socket.destroy();
   });
 
   it('closes a connection that speaks no TLS', async () => {

@@ -1,6 +1,8 @@
 // The HTTPS server: two paths that take an AdmissionReview, and limits that no input gets past.
 import https from 'node:https';
 import express, { type ErrorRequestHandler, type Express, type Request, type Response } from 'express';
+import { shareConnections } from '../api/fairShare.js';
+import { KEEP_ALIVE_MS } from '../api/http.js';
 import { ReviewError, readReview, writeReview, type AdmissionRequest } from './admission/review.js';
 import type { Answered } from './answer.js';
 import { largeBodies } from './largeBodies.js';
@@ -15,8 +17,6 @@ const HEADERS_TIMEOUT_MS = 5_000;
 const REQUEST_TIMEOUT_MS = 10_000;
 /** Node looks for requests that take too long only so often. */
 const CHECK_CONNECTIONS_MS = 5_000;
-/** Longer than the API server keeps an idle connection (90 s, Go's default): a review that it sends into one that is just being closed is not repeated, and refuses its request. */
-const KEEP_ALIVE_MS = 120_000;
 const MAX_CONNECTIONS = 1_024;
 const MAX_HEADER_BYTES = 16 * 1024;
 
@@ -104,7 +104,7 @@ export function createHttpsServer(app: Express, pair: { certificate: string; key
     { ...limits, ...clients, cert: pair.certificate, key: pair.key, minVersion: 'TLSv1.2', handshakeTimeout: HEADERS_TIMEOUT_MS },
     app,
   );
-  server.maxConnections = MAX_CONNECTIONS;
+  shareConnections(server, MAX_CONNECTIONS);
   server.on('tlsClientError', (_error, socket) => socket.destroy());
   return server;
 }

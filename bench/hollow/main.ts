@@ -1,10 +1,11 @@
-// The least that any program of our design has to do, and nothing else: no policy, no block, no receipt. What it reaches on a machine, ours cannot pass there.
+// The least that any program of our design has to do, and nothing else: no policy, no block, no receipt.
 import { once } from 'node:events';
 import { constants, fsyncSync, openSync, writeFileSync, writeSync } from 'node:fs';
 import https from 'node:https';
 import net, { type AddressInfo } from 'node:net';
 import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
+import { KEEP_ALIVE_MS } from '../../api/http.js';
 import { LABELS } from '../../api/labels.js';
 import { ed25519FromSeed, signEd25519, verifyEd25519 } from '../../crypto/ed25519.js';
 import { fromHex, toHex, utf8 } from '../../crypto/encoding.js';
@@ -57,7 +58,7 @@ function webhook({ certificate, key, validators }: Extract<Part, { is: 'webhook'
     await acknowledged?.(JSON.stringify([uid, object.spec, allowed]));
     return JSON.stringify({ apiVersion: 'admission.k8s.io/v1', kind: 'AdmissionReview', response: { uid, allowed } });
   };
-  return https.createServer({ cert: certificate, key, keepAliveTimeout: 120_000 }, (request, response) =>
+  return https.createServer({ cert: certificate, key, keepAliveTimeout: KEEP_ALIVE_MS }, (request, response) =>
     void text(request).then(answer).then((review) => response.setHeader('content-type', 'application/json').end(review)));
 }
 

@@ -5,8 +5,8 @@ import { Counter, Gauge, Histogram, Registry } from 'prom-client';
 import { createHealthServer } from '../../api/healthServer.js';
 import type { EvidenceKind } from '../consensus/types.js';
 import type { NodeStatus } from './api/context.js';
-import { NodeError } from './nodeError.js';
 import { whyNotReady } from './nodeStatus.js';
+import { openPort, type Port } from './openPort.js';
 
 const EVIDENCE: readonly EvidenceKind[] = ['proposal', 'prepare', 'commit', 'roundChange'];
 
@@ -85,13 +85,6 @@ export class NodeMetrics {
 }
 
 /** GET /metrics, /healthz and /readyz. Throws NodeError 'PortInUse'. */
-export async function listenForMetrics(metrics: NodeMetrics, status: () => NodeStatus, { host, port }: { host: string; port: number }): Promise<Server> {
-  const server = createHealthServer({ notReady: () => whyNotReady(status()), metrics: () => metrics.text() });
-  await new Promise<void>((resolve, reject) => {
-    server.once('error', (cause: NodeJS.ErrnoException) => {
-      reject(new NodeError('PortInUse', `--metrics-port ${port}: the port on ${host} cannot be opened (${cause.code ?? cause.message}); stop what uses it or choose another`, { cause }));
-    });
-    server.listen(port, host, resolve);
-  });
-  return server;
+export function listenForMetrics(metrics: NodeMetrics, status: () => NodeStatus, at: Omit<Port, 'flag'>): Promise<Server> {
+  return openPort(createHealthServer({ notReady: () => whyNotReady(status()), metrics: () => metrics.text() }), { ...at, flag: '--metrics-port' });
 }

@@ -3,7 +3,8 @@ import dgram from 'node:dgram';
 import type { Server } from 'node:http';
 import net from 'node:net';
 import { decode, encode, streamEncode, type Packet } from 'dns-packet';
-import { http } from '../../api/http.js';
+import { shareConnections } from '../../api/fairShare.js';
+import { http, KEEP_ALIVE_MS } from '../../api/http.js';
 import { dnsAnswer, overUdp } from './dnsAnswer.js';
 import type { ServiceTable } from './serviceTable.js';
 
@@ -52,7 +53,7 @@ export async function startDnsTcpServer(table: ServiceTable, host: string, port:
       }
     });
   });
-  server.maxConnections = CONNECTIONS;
+  shareConnections(server, CONNECTIONS);
   await listening(server, host, port);
   return server;
 }
@@ -63,9 +64,6 @@ async function listening(server: net.Server, host: string, port: number): Promis
     server.listen(port, host, resolve);
   });
 }
-
-/** Longer than clients keep a connection: a request could meet its end. */
-const KEEP_ALIVE_MS = 60_000;
 
 /** GET /v1/services, GET /v1/services/{namespace}/{name}; /healthz, /readyz. */
 export async function startHttpServer(table: ServiceTable, host: string, port: number): Promise<Server> {

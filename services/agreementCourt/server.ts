@@ -1,14 +1,14 @@
 // The court's HTTP server: the routes' table on express, its OpenAPI document, and every error mapped in one place.
 import type { Server } from 'node:http';
 import express, { type Express, type NextFunction, type Request, type Response } from 'express';
-import { http } from '../../api/http.js';
+import { shareConnections } from '../../api/fairShare.js';
+import { http, KEEP_ALIVE_MS } from '../../api/http.js';
 import { HeldBytes } from '../../api/heldBytes.js';
 import { CourtError, courtErrorOf } from './courtError.js';
 import { courtRoutes, type CourtContext, type CourtRoute } from './routes.js';
 
 const MAX_BODY_BYTES = 600 * 1024;
-/** Longer than clients keep a connection: a request could meet its end. */
-const KEEP_ALIVE_MS = 60_000;
+const MAX_CONNECTIONS = 1_024;
 
 /** `report` gets what nobody foresaw. */
 export function courtApplication(context: CourtContext, report: (error: unknown) => void, held = new HeldBytes()): Express {
@@ -68,7 +68,7 @@ function openApi(routes: CourtRoute[]): object {
 /** Throws CourtError 'Unavailable' naming the port when it cannot be opened. */
 export async function listen(app: Express, host: string, port: number): Promise<Server> {
   const server = http.createServer({ headersTimeout: 10_000, requestTimeout: 30_000, keepAliveTimeout: KEEP_ALIVE_MS }, app);
-  server.maxConnections = 1_024;
+  shareConnections(server, MAX_CONNECTIONS);
   await new Promise<void>((resolve, reject) => {
     server.once('error', (cause: NodeJS.ErrnoException) => reject(new CourtError('Unavailable', `--court-api-port ${port}: cannot be opened (${cause.code}); stop what uses it or choose another`, 'court-api-port', { cause })));
     server.listen(port, host, resolve);

@@ -3,7 +3,8 @@
 import type { Server } from 'node:http';
 import { CommanderError } from 'commander';
 import winston from 'winston';
-import { http } from '../../api/http.js';
+import { shareConnections } from '../../api/fairShare.js';
+import { http, KEEP_ALIVE_MS } from '../../api/http.js';
 import { createChainClient } from '../../chain/client/chainClient.js';
 import { LONG_RUNNING } from '../../chain/client/timing.js';
 import { ChainError } from '../../chain/client/chainError.js';
@@ -15,7 +16,7 @@ import { decide } from './decide.js';
 import { createMetrics } from './metrics.js';
 
 const ASK_SERVICE_MS = 1_000;
-const LIMITS = { maxHeaderSize: 16_384, headersTimeout: 5_000, requestTimeout: 15_000, connectionsCheckingInterval: 5_000, keepAliveTimeout: 60_000 };
+const LIMITS = { maxHeaderSize: 16_384, headersTimeout: 5_000, requestTimeout: 15_000, connectionsCheckingInterval: 5_000, keepAliveTimeout: KEEP_ALIVE_MS };
 const MAX_CONNECTIONS = 1_024;
 
 const reasonOf = (error: unknown) => (error instanceof Error ? error.message : String(error));
@@ -66,7 +67,7 @@ async function run(config: TrafficLightConfig): Promise<void> {
     failed: (error) => void logger.error('no decision', { code: error instanceof ChainError ? error.code : 'InternalError', reason: reasonOf(error) }),
   });
   const server = http.createServer(LIMITS, app);
-  server.maxConnections = MAX_CONNECTIONS;
+  shareConnections(server, MAX_CONNECTIONS);
   await listen(server, config);
 
   const stopping = new AbortController();

@@ -28,7 +28,7 @@ function listen(prefer: string | undefined, there = 1) {
   const writes: number[][] = [];
   const write = (text: string) => writes.push([...text.matchAll(/^id: (\d+)$/gm)].map(([, height]) => Number(height))) > 0;
   const response = Object.assign(new EventEmitter(), { writeHead: () => undefined, end: () => undefined, write });
-  const request = { get: (name: string) => (name === 'prefer' ? prefer : undefined) };
+  const request = { socket: {}, get: (name: string) => (name === 'prefer' ? prefer : undefined) };
   void eventRoutes(context, new LongReads(), new HeldBytes())[0]!.handle({ from: 2 }, request as Request, response as unknown as Response);
   onTestFinished(() => void response.emit('close'));
   const commit = async (...content: Parameters<typeof add>) => {
@@ -71,4 +71,19 @@ it('holds little', async () => {
   const { commit, sent } = listen('hold=5');
   await commit(0, 'x'.repeat(100_000));
   expect(sent()).toEqual([[2]]);
+});
+
+it('ends a stream of the address that has them all when another asks, and refuses that address more', async () => {
+  const context = { store: { bodiesFrom: 1, height: 0, block: () => undefined, header: () => undefined }, onCommit: () => () => undefined } as unknown as ApiContext;
+  const [route] = eventRoutes(context, new LongReads(), new HeldBytes());
+  const ended: string[] = [];
+  const open = async (remoteAddress: string) => {
+    const response = Object.assign(new EventEmitter(), { writeHead: () => undefined, write: () => true, end: () => ended.push(remoteAddress), destroy: (): boolean => response.emit('close') });
+    onTestFinished(() => void response.destroy());
+    await route!.handle({}, { socket: { remoteAddress }, get: () => undefined } as unknown as Request, response as unknown as Response);
+  };
+  for (let streams = 0; streams < 256; streams++) void open('10.0.0.1');
+  void open('10.0.0.2');
+  await expect(open('10.0.0.1')).rejects.toMatchObject({ code: 'TooManyStreams' });
+  await vi.waitFor(() => expect(ended).toEqual(['10.0.0.1']));
 });

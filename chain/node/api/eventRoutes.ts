@@ -1,6 +1,7 @@
 // GET /v1/events: final blocks as server-sent events, read from the store at the listener's pace; none is kept in memory for a slow one.
 import { once } from 'node:events';
 import type { Request, Response } from 'express';
+import { FairShare } from '../../../api/fairShare.js';
 import type { HeldBytes } from '../../../api/heldBytes.js';
 import { HOLD_SLACK_MS, holdIn, mayBeHeld, type Hold } from '../../holding.js';
 import type { FinalisedBlock } from '../../types.js';
@@ -20,7 +21,7 @@ const STALLED_MS = 60_000;
 const MOST_UNSENT = 64 * 1024;
 
 export function eventRoutes(context: ApiContext, longReads: LongReads, held: HeldBytes): Route[] {
-  let streams = 0;
+  const streams = new FairShare(MAX_STREAMS);
   return [
     {
       method: 'get',
@@ -32,13 +33,8 @@ export function eventRoutes(context: ApiContext, longReads: LongReads, held: Hel
         const first = resumeHeight(request) ?? (from as number | undefined) ?? context.store.height + 1;
         mustBeKept(context.store, first);
         if (first > context.store.height + MOST_AHEAD) throw new ApiError('NotYet', `block ${first} is far ahead of this node, which is at ${context.store.height}; ask another`, 'from');
-        if (streams >= MAX_STREAMS) throw new ApiError('TooManyStreams', `${MAX_STREAMS} streams are open; try another validator`);
-        streams += 1;
-        try {
-          await stream(context, { longReads, held }, { first, hold: holdIn(request.get('prefer')) }, response);
-        } finally {
-          streams -= 1;
-        }
+        if (!streams.take(request.socket.remoteAddress ?? '', response)) throw new ApiError('TooManyStreams', `${MAX_STREAMS} streams are open, and this address has its share of them; try another validator`);
+        await stream(context, { longReads, held }, { first, hold: holdIn(request.get('prefer')) }, response);
         return undefined;
       },
     },

@@ -1,9 +1,10 @@
 // The validator's HTTP API: the routes' table on express, with limits, and errors mapped in one place.
 import type { RequestListener, Server } from 'node:http';
 import express, { type ErrorRequestHandler, type Express, type RequestHandler } from 'express';
-import { http } from '../../../api/http.js';
+import { shareConnections } from '../../../api/fairShare.js';
+import { http, KEEP_ALIVE_MS } from '../../../api/http.js';
 import { HeldBytes } from '../../../api/heldBytes.js';
-import { NodeError } from '../nodeError.js';
+import { openPort, type Port } from '../openPort.js';
 import { ApiError, errorAnswer } from './apiError.js';
 import { blockRoutes } from './blockRoutes.js';
 import type { ApiContext } from './context.js';
@@ -27,7 +28,6 @@ import { validatorRoutes } from './validatorRoutes.js';
 const HEADERS_TIMEOUT_MS = 10_000;
 const REQUEST_TIMEOUT_MS = 30_000;
 const CHECK_TIMEOUTS_EVERY_MS = 5_000;
-const KEEP_ALIVE_MS = 65_000;
 const MAX_CONNECTIONS = 2_048;
 
 function apiRoutes(context: ApiContext, held: HeldBytes): Route[] {
@@ -113,18 +113,11 @@ function answerError(context: ApiContext): ErrorRequestHandler {
 }
 
 /** Listens on the address. Throws NodeError 'PortInUse' naming `flag`. */
-export async function listen(listener: RequestListener, { host, port, flag }: { host: string; port: number; flag: string }): Promise<Server> {
+export async function listen(listener: RequestListener, at: Port): Promise<Server> {
   const timeouts = { headersTimeout: HEADERS_TIMEOUT_MS, requestTimeout: REQUEST_TIMEOUT_MS, keepAliveTimeout: KEEP_ALIVE_MS };
   const server = http.createServer({ ...timeouts, connectionsCheckingInterval: CHECK_TIMEOUTS_EVERY_MS }, listener);
-  server.maxConnections = MAX_CONNECTIONS;
-  await new Promise<void>((resolve, reject) => {
-    server.once('error', (cause: NodeJS.ErrnoException) => {
-      const why = cause.code === 'EADDRINUSE' ? 'is in use; stop what uses it or choose another' : `cannot be opened (${cause.code ?? cause.message})`;
-      reject(new NodeError('PortInUse', `${flag} ${port}: the port on ${host} ${why}`, { cause }));
-    });
-    server.listen(port, host, resolve);
-  });
-  return server;
+  shareConnections(server, MAX_CONNECTIONS);
+  return openPort(server, at);
 }
 
 export async function closeServer(server: Server): Promise<void> {
