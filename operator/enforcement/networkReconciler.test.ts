@@ -42,6 +42,8 @@ function start(set = aPolicySet(), admitted: Record<string, AdmissionFacts> = {}
   };
   const gated = { passes: [] as string[], woken: [] as string[] };
   const inForce = { set };
+  /** As AdmissionBook: what was read from the ledger is known from then on. */
+  const read = new Set<string>();
   const reconciler = new NetworkReconciler({
     client: { policySet: () => inForce.set },
     gate: new NetworkGate({ pass: (namespace) => gated.passes.push(namespace), wake: (uid) => gated.woken.push(uid) }),
@@ -49,7 +51,7 @@ function start(set = aPolicySet(), admitted: Record<string, AdmissionFacts> = {}
     api,
     metrics: { networkPolicies: { inc: () => undefined } },
     running,
-    admissions: { known: (uid: string) => (remembered ? admitted[uid] : undefined), of: async (uid: string) => admitted[uid] },
+    admissions: { known: (uid: string) => (remembered || read.has(uid) ? admitted[uid] : undefined), of: async (uid: string) => (read.add(uid), admitted[uid]) },
     encClusters: { get: () => undefined },
     networkPolicies: { get: (key: string) => watched.policies.get(key), list: () => [...watched.policies.values()] },
     namespaceLabels: () => ({ 'enc.metanode.io/enforced': 'true' }),

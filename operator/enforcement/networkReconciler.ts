@@ -192,7 +192,7 @@ export class NetworkReconciler implements Reconciler {
     const labels = namespaceLabels(metadata.namespace);
     if (!facts?.data || !facts.pod || (labels && enforcingCluster(set, { name: metadata.namespace, labels }) === null)) return true;
     if (!labels) throw new NetworkPolicyPending(`the operator has not heard of namespace ${metadata.namespace} yet`);
-    // A new leader's first pass waits for what all pods were admitted with, for seconds where there are thousands.
+    // A new leader's first pass waits for what all pods of the namespace were admitted with.
     if (!this.#read.has(metadata.namespace) && this.#isLimitedAlready({ ...facts, namespace: { name: metadata.namespace, labels } }, set)) return true;
     return gate.lets(metadata, this.#bookOf(set).of(facts), set);
   }
@@ -256,12 +256,12 @@ export class NetworkReconciler implements Reconciler {
   /** Pods of one class and region ask few distinct questions; each is asked once. */
   async #questions(namespace: string, set: PolicySet): Promise<Questions[]> {
     const { running, admissions, gate } = this.sources;
-    const lookedUp = await this.#lookUp(running.inNamespace(namespace));
+    await this.#lookUp(running.inNamespace(namespace));
     // Nothing is awaited from here on: a pod that the gate has let through is among these.
     const book = this.#bookOf(set);
     const groups = new Map<string, Questions>();
     for (const pod of running.inNamespace(namespace)) {
-      const facts = admissions.known(pod.metadata.uid) ?? lookedUp.get(pod.metadata.uid);
+      const facts = admissions.known(pod.metadata.uid);
       if (!facts?.data || !facts.pod) continue;
       const { classification, sourceRegion } = facts.data;
       const key = `${classification}/${sourceRegion}`;
@@ -285,14 +285,12 @@ export class NetworkReconciler implements Reconciler {
   }
 
   /** What runs is looked up where it is not remembered, as after a start: passed over, its flows would be open. */
-  async #lookUp(pods: readonly Pod[]): Promise<Map<string, AdmissionFacts | undefined>> {
+  async #lookUp(pods: readonly Pod[]): Promise<void> {
     const { admissions } = this.sources;
-    const found = new Map<string, AdmissionFacts | undefined>();
     for (const pod of pods) {
       const { uid } = pod.metadata;
-      if (pod.spec.nodeName !== undefined && !isOver(pod) && !admissions.known(uid)) found.set(uid, await admissions.of(uid));
+      if (pod.spec.nodeName !== undefined && !isOver(pod) && !admissions.known(uid)) await admissions.of(uid);
     }
-    return found;
   }
 
   async #apply(policy: NetworkPolicy): Promise<Change | undefined> {
