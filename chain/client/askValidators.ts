@@ -1,5 +1,6 @@
 // Asks validators until one gives an answer that verifies: the best first, the next when one fails, lies or is slow.
 import { setTimeout as sleep } from 'node:timers/promises';
+import { Gate } from '../../api/gate.js';
 import { faulty } from '../../receipts/quorum.js';
 import { stepsAnswer } from './answers.js';
 import { ChainError } from './chainError.js';
@@ -29,8 +30,12 @@ interface Fault {
 }
 
 const MAX_PAUSE_MS = 500;
+/** Of reads that are late because the client asks for much, each would be asked of all validators, and be later still (as Envoy's retry budget). */
+const HEDGES_AT_ONCE = 8;
 
 export class Validators {
+  readonly #hedges = new Gate(HEDGES_AT_ONCE);
+
   constructor(
     readonly pool: EndpointPool,
     private readonly sets: KnownSets,
@@ -138,11 +143,15 @@ export class Validators {
         resolve({ answers, faults });
         done.abort();
       };
-      const askNext = (): void => {
+      /** Calls `onward` when the one that it asks has answered or failed, or is late in its turn. */
+      const askNext = (onward = (): void => undefined): void => {
         clearTimeout(hedge);
-        const endpoint = order[next++];
-        if (!endpoint) return;
-        hedge = setTimeout(askNext, this.timing.hedgeMs);
+        const endpoint = isOver() ? undefined : order[next++];
+        if (!endpoint) return onward();
+        hedge = setTimeout(() => {
+          onward();
+          void this.#hedges.through(() => new Promise<void>(askNext));
+        }, this.timing.hedgeMs);
         const timeoutMs = Math.max(1, deadline - Date.now());
         this.askOne(endpoint, { ...question, timeoutMs }, done.signal).then(
           (answer) => {
@@ -154,7 +163,7 @@ export class Validators {
             if (isOver()) finish();
             else askNext();
           },
-        );
+        ).finally(onward);
       };
       for (let asked = 0; asked < enough; asked++) askNext();
     });

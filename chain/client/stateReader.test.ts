@@ -1,5 +1,5 @@
 // State is believed with its proof under a certified header and not otherwise, whatever validators answer.
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { strangersState } from './testing/strangers.js';
 import { FakeNetwork } from './testing/network.js';
 
@@ -38,6 +38,18 @@ describe('state', () => {
       ['node/d', 4],
       ['node/e', 5],
     ]);
+  });
+
+  it('is asked of the next validator for only a few of many reads at a time, and of all in the end', async () => {
+    const client = await network.startedClient({ timing: { hedgeMs: 400, requestMs: 20_000, callMs: 20_000 } });
+    const reads = () => network.validators.map(({ requests }) => requests.filter((request) => request.includes('key=many')).length).toSorted((a, b) => b - a);
+    for (const validator of network.validators) validator.fault = (where) => (where === '/v1/state' ? 'hang' : undefined);
+    const reading = Promise.all(Array.from({ length: 30 }, () => client.getState('many')));
+    await vi.waitFor(() => expect(reads()[1]).toBeGreaterThan(0), { timeout: 5_000, interval: 5 });
+    await new Promise((resolve) => setTimeout(resolve, 50));
+    expect(reads()[1]).toBeLessThan(30);
+    for (const validator of network.validators) validator.fault = () => undefined;
+    expect(await reading).toHaveLength(30);
   });
 
   type Answer = Record<string, unknown>;

@@ -12,6 +12,9 @@ export interface ReadOptions {
   timeoutMs: number;
 }
 
+/** Entries that a validator proves in well under `hedgeMs`: a page that takes longer is asked of the others too. */
+const PAGE = 250;
+
 /** By key, as of the latest block that proved it. */
 type Found = Map<string, { value: string; height: number }>;
 
@@ -48,7 +51,7 @@ export class VerifyingStateReader {
     let after: string | undefined;
     do {
       const range = { prefix, after, floor };
-      const path = `/v1/state-list?prefix=${encodeURIComponent(prefix)}${after === undefined ? '' : `&after=${encodeURIComponent(after)}`}`;
+      const path = `/v1/state-list?prefix=${encodeURIComponent(prefix)}&limit=${PAGE}${after === undefined ? '' : `&after=${encodeURIComponent(after)}`}`;
       const read = (body: unknown) => this.#readPage(stateListAnswer(body, 'answer'), range, found);
       const ends = await this.validators.askSeveral({ path, timeoutMs, read }, this.validators.enough);
       // As far as all of them came.

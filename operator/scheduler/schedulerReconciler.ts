@@ -1,5 +1,6 @@
 // The scheduler: asks the chain for a placement, believes it only when proved, binds, and reports what becomes of the pod. Keys are pod uids.
 import { LRUCache } from 'lru-cache';
+import { Gate } from '../../api/gate.js';
 import { legacyPodSpecHash, podSpecHash } from '../../chain/client/podSpecHash.js';
 import type { ChainClient, FinalisedResult } from '../../chain/client/types.js';
 import { stateKeys, type SchedulingDecision } from '../../chain/types.js';
@@ -11,7 +12,6 @@ import type { NodeRegions } from '../enforcement/nodeRegions.js';
 import type { ChainWriter } from '../ledger/chainWriter.js';
 import { LedgerVersion } from '../ledger/ledgerVersion.js';
 import { boundedCache } from '../runtime/boundedCache.js';
-import { Gate } from '../runtime/gate.js';
 import type { PassResult, Reconciler } from '../runtime/controller.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
 import { isKubeError } from '../../kube/kubeError.js';
