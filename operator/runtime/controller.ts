@@ -3,6 +3,7 @@ import { describeError } from '../../kube/describeError.js';
 import { KubeError } from '../../kube/kubeError.js';
 import type { Logger } from './logger.js';
 import type { OperatorMetrics } from './metrics.js';
+import { TimeSlices } from './timeSlices.js';
 import { WorkQueue, type Timers } from './workQueue.js';
 
 /** What a pass did, or why it did nothing; `againMs` asks for another pass later. */
@@ -38,6 +39,7 @@ const LOGGED_FROM = 3;
 
 export class Controller {
   readonly queue: WorkQueue;
+  readonly #slices = new TimeSlices();
   #workers: Promise<void>[] = [];
 
   constructor(
@@ -68,6 +70,7 @@ export class Controller {
 
   async #work(): Promise<void> {
     for (let key = await this.queue.take(); key !== undefined; key = await this.queue.take()) {
+      await this.#slices.next();
       await this.#pass(key);
       this.queue.done(key);
     }

@@ -7,10 +7,13 @@ export const LOG_LEVELS = ['debug', 'info', 'warn', 'error'] as const;
 export type LogLevel = (typeof LOG_LEVELS)[number];
 
 export function createLogger(program: string, level: LogLevel): winston.Logger {
-  return winston.createLogger({
+  const logger = winston.createLogger({
     level,
     defaultMeta: { program },
     format: winston.format.combine(winston.format.timestamp(), winston.format.json()),
     transports: [new winston.transports.Console({ stderrLevels: [...LOG_LEVELS] })],
   });
+  // winston formats an entry before it drops it, and every quiet pass makes one.
+  if (!logger.isDebugEnabled()) logger.debug = () => logger;
+  return logger;
 }
