@@ -136,6 +136,7 @@ export function createControllers(parts: Parts) {
   const schedulerReconciler: SchedulerReconciler = new SchedulerReconciler({
     ...parts,
     show: new PodShow(api, events),
+    placed: (uid) => decisions.known(uid),
     waiting,
     isEnforced,
     lost: parts.lostNodes.why,

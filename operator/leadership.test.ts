@@ -26,6 +26,8 @@ class Turns {
   /** Whatever the API server says of nodes, it says after this. */
   nodes: Promise<void> = Promise.resolve();
   readonly #cluster = { ...api, get: (path: string) => (path.includes('/nodes') ? this.nodes.then(() => api.get(path)) : api.get(path)) } as KubeApi;
+  readonly listState = vi.fn(() => Promise.resolve([]));
+  readonly #client = { chainId: 'c', head: () => ({ height: 1 }), onBlock: () => undefined, listState: this.listState };
 
   readonly leadership = new Leadership(
     {
@@ -37,7 +39,7 @@ class Turns {
       release: () => Promise.resolve(void this.told.push('released')),
       seenWithinMs: 1_000,
     } as unknown as LeaderElection,
-    { api: this.#cluster, connect: this.connect, client: { chainId: 'c', head: () => ({ height: 1 }) }, logger: silentLogger(), metrics: this.metrics, identity: 'me' } as unknown as LeadershipOptions,
+    { api: this.#cluster, connect: this.connect, client: this.#client, logger: silentLogger(), metrics: this.metrics, identity: 'me' } as unknown as LeadershipOptions,
     () => {
       const turn = this.#turn++;
       const note = (what: string) => this.told.push(`${what} ${turn}`);
@@ -106,6 +108,15 @@ describe('Leadership', () => {
     await vi.waitFor(() => expect(on.leadership.notReady()).toBe('not synced: Node'));
     answer();
     await vi.waitFor(() => expect(on.leadership.notReady()).toBeUndefined());
+  });
+
+  it('reads what the ledger knows of pods while another leads, until it is answered, and is not ready before', async () => {
+    const on = new Turns();
+    on.listState.mockRejectedValueOnce(new Error('no validator answers'));
+    on.anotherLeads = true;
+    void on.leadership.run();
+    await vi.waitFor(() => expect(on.leadership.notReady()).toBe('not synced: the pods of the ledger'));
+    await vi.waitFor(() => expect(on.leadership.notReady()).toBeUndefined(), 5_000);
   });
 
   it('is ready again when another leads in its place', async () => {

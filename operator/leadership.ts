@@ -1,7 +1,9 @@
 // Leads while this process holds the lease, and stands by again when it lost it: a process that ended instead would be started again later each time.
 import { setTimeout as sleep } from 'node:timers/promises';
+import { untilReached } from '../chain/client/untilReached.js';
 import { createInformers, notSynced, stopInformers, type Informers } from './informers.js';
 import { chainLost } from './ledger/chainLost.js';
+import { PodBooks } from './ledger/podBooks.js';
 import { Operator, type OperatorOptions } from './operator.js';
 import { describeError } from '../kube/describeError.js';
 import type { KubeApi } from '../kube/kubeApi.js';
@@ -11,7 +13,7 @@ import type { LeaderElection } from './runtime/leaderElection.js';
 const GRACE_MS = 5_000;
 
 /** `api` is for the copies of the cluster, which all turns share. */
-export interface LeadershipOptions extends Omit<OperatorOptions, 'informers'> {
+export interface LeadershipOptions extends Omit<OperatorOptions, 'informers' | 'books'> {
   /** Another connection for all else that a leader asks for: closed after its turn, and with requests enough to keep everybody else waiting. */
   connect: () => KubeApi;
 }
@@ -19,7 +21,8 @@ export interface LeadershipOptions extends Omit<OperatorOptions, 'informers'> {
 export class Leadership {
   #operator: Operator | undefined;
   readonly #informers: Informers;
-  #stopping = false;
+  readonly #books: PodBooks;
+  readonly #stopped = new AbortController();
   #running: Promise<void> | undefined;
   #endTurn: () => void = () => undefined;
   /** Why this process could not lead when it last tried. */
@@ -31,13 +34,14 @@ export class Leadership {
     private readonly makeOperator: (options: OperatorOptions) => Operator = (options) => new Operator(options),
     private readonly graceMs = GRACE_MS,
   ) {
-    const { api, logger, metrics } = options;
+    const { api, client, logger, metrics } = options;
     this.#informers = createInformers(api, logger, metrics);
+    this.#books = new PodBooks(client, logger);
   }
 
-  /** Undefined when it leads or can take over at once: with complete copies of the cluster. */
+  /** Undefined when it leads or can take over at once: with complete copies of the cluster and of the ledger's pods. */
   notReady(): string | undefined {
-    return this.#fault ?? notSynced(this.#informers);
+    return this.#fault ?? notSynced(this.#informers) ?? (this.#books.synced ? undefined : 'not synced: the pods of the ledger');
   }
 
   /** Resolves after stop(). */
@@ -47,7 +51,7 @@ export class Leadership {
 
   /** Resolves when the passes in flight are over and the lease is given back, or its grace is. */
   async stop(): Promise<void> {
-    this.#stopping = true;
+    this.#stopped.abort();
     this.#endTurn();
     if (!this.#operator) await this.election.release();
     await this.#running;
@@ -56,8 +60,17 @@ export class Leadership {
   async #takeTurns(): Promise<void> {
     // They are there when the lease comes, and an API server in trouble is not asked for everything again at each turn.
     for (const informer of this.#informers.all) void informer.start();
-    while (!this.#stopping) await this.#takeTurn();
+    void this.#readBooks();
+    while (!this.#stopped.signal.aborted) await this.#takeTurn();
     await Promise.race([stopInformers(this.#informers), sleep(this.graceMs)]);
+  }
+
+  #readBooks(): Promise<void> {
+    const tell = (error: unknown) => {
+      const { code, message } = describeError(error);
+      this.options.logger.warn(`listing the pods of the ledger: ${message}`, { code });
+    };
+    return untilReached(() => this.#books.start(), { isFinal: () => false, tell, signal: this.#stopped.signal });
   }
 
   async #takeTurn(): Promise<void> {
@@ -71,14 +84,14 @@ export class Leadership {
       this.#endTurn();
     });
     clearTimeout(anotherLeads);
-    if (!this.#stopping) await this.#lead(over);
+    if (!this.#stopped.signal.aborted) await this.#lead(over);
   }
 
   /** Until `over`, or until it cannot. */
   async #lead(over: Promise<void>): Promise<void> {
     const { client, logger, metrics, identity, connect } = this.options;
     const api = connect();
-    const operator = (this.#operator = this.makeOperator({ ...this.options, api, informers: this.#informers }));
+    const operator = (this.#operator = this.makeOperator({ ...this.options, api, informers: this.#informers, books: this.#books }));
     metrics.leader.set(1);
     const starting = operator.start();
     const leading = starting.then(() => {

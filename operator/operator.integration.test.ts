@@ -20,6 +20,7 @@ import type { NodePlace } from './agent/config.js';
 import { ownCommitments } from './agent/ownCommitments.js';
 import { ChainWriter } from './ledger/chainWriter.js';
 import { createInformers, stopInformers, type Informers } from './informers.js';
+import { PodBooks } from './ledger/podBooks.js';
 import { Operator } from './operator.js';
 import { EventRecorder } from './runtime/eventRecorder.js';
 import type { KubeApi } from '../kube/kubeApi.js';
@@ -127,7 +128,7 @@ const confirmGone = (pod: Pod) => admin.delete(RESOURCES.Pod.path(pod.metadata.n
 async function startOperator(): Promise<void> {
   const metrics = createMetrics();
   informers ??= createInformers(own, logger, metrics);
-  await (operator = new Operator({ api: own, client, genesis: ledger.genesis, logger, metrics, informers, identity: 'test' })).start();
+  await (operator = new Operator({ api: own, client, genesis: ledger.genesis, logger, metrics, informers, books: new PodBooks(client, silentLogger()), identity: 'test' })).start();
 }
 
 beforeAll(async () => {

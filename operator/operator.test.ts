@@ -4,10 +4,12 @@ import { expect, it, vi } from 'vitest';
 import { FINALIZER } from '../api/labels.js';
 import { sample } from '../api/testing/samples.js';
 import type { ChainClient } from '../chain/client/types.js';
+import { ReadyChain } from '../chain/ledger/testing/readyChain.js';
 import { clusterPut, nodeCommit, nodeReport, rulePut } from '../chain/ledger/testing/samplePayloads.js';
 import { TestChain } from '../chain/ledger/testing/testChain.js';
 import type { Genesis, Payloads } from '../chain/types.js';
 import { createInformers } from './informers.js';
+import { PodBooks } from './ledger/podBooks.js';
 import { Operator } from './operator.js';
 import type { KubeApi } from '../kube/kubeApi.js';
 import { RESOURCES, type KubeObject, type Pod } from '../kube/kubeObject.js';
@@ -35,7 +37,7 @@ it('is stopped again without keeping others from hearing of the cluster', async 
   const api = clusterWith(RESOURCES.Node.collection, { metadata: { name: 'eu-1', uid: 'u', resourceVersion: '1' } });
   const [logger, metrics] = [silentLogger(), createMetrics()];
   const informers = createInformers(api, logger, metrics);
-  const former = new Operator({ api, client: {} as ChainClient, genesis: {} as Genesis, logger, metrics, informers, identity: 'former' });
+  const former = new Operator({ api, client: {} as ChainClient, genesis: {} as Genesis, logger, metrics, informers, books: {} as PodBooks, identity: 'former' });
   await former.stop();
   const heard = vi.fn();
   informers.nodes.onChange(heard);
@@ -44,22 +46,26 @@ it('is stopped again without keeping others from hearing of the cluster', async 
   expect(heard).toHaveBeenCalledTimes(1);
 });
 
-it('places pods that wait first when it takes over: the ledger is asked about each of the others', async () => {
-  const client = new MemoryChain(new TestChain());
-  const podOf = (name: string, node: object) => ({ metadata: { name, namespace: 'payments', uid: name, resourceVersion: '1' }, spec: { schedulerName: 'enc-scheduler', ...node } });
-  const pods = [...Array.from({ length: 2_000 }, (_, index) => podOf(`old-${index}`, { nodeName: 'eu-1' })), podOf('new', {})];
-  const api = { ...clusterOf({}), get: (path: string) => Promise.resolve({ items: path === RESOURCES.Pod.collection ? pods : [], metadata: { resourceVersion: '1' } }) } as unknown as KubeApi;
+it('asks the ledger about none of the pods that run when it takes over', async () => {
+  const ledger = new ReadyChain();
+  const client = new MemoryChain(ledger);
+  const labels = { 'enc.metanode.io/enforced': 'true' };
+  const its = { 'enc.metanode.io/data-classification': 'Internal', 'enc.metanode.io/data-region': 'EU' };
+  const asked = { metadata: { namespace: 'payments', name: 'old', uid: 'old-uid', resourceVersion: '1', labels: its }, spec: { schedulerName: 'enc-scheduler', containers: [{ name: 'main', image: 'demo:1' }] } } as unknown as Pod;
+  const verdict = honestVerdict(client.policySet(), asked, { time: ledger.nextTime, labels, workload: null });
+  ledger.run('webhook', 'admission.verdict', verdict);
+  expect(ledger.place('old', { podUid: 'old-uid', specHash: verdict.facts.object.specHash })).toMatchObject({ code: 'Placed' });
+  const pod = { ...asked, spec: { ...asked.spec, nodeName: 'eu-1' }, status: { phase: 'Running' } };
+  const written: string[] = [];
+  const api = clusterOf({ [RESOURCES.Pod.collection]: pod, [RESOURCES.Namespace.collection]: { metadata: { name: 'payments', uid: 'n', resourceVersion: '1', labels } } }, (path) => written.push(path));
   const [logger, metrics] = [silentLogger(), createMetrics()];
-  const informers = createInformers(api, logger, metrics);
-  await informers.pods.start();
-  const operator = new Operator({ api, client, genesis: client.ledger.genesis, logger, metrics, informers, identity: 'one' });
+  const operator = new Operator({ api, client, genesis: ledger.genesis, logger, metrics, informers: createInformers(api, logger, metrics), books: new PodBooks(client, logger), identity: 'one' });
   const getState = vi.spyOn(client, 'getState');
   await operator.start();
-  const when = (pod: string) => getState.mock.calls.findIndex(([key]) => key.endsWith(`/${pod}`));
-  await vi.waitFor(() => expect(when('old-1999')).toBeGreaterThan(0), 5_000);
-  expect(when('new')).toBeGreaterThanOrEqual(0);
-  // Among those that are asked about at once.
-  expect(when('new')).toBeLessThan(1_500);
+  // The scheduler has followed it, and it was judged and marked with its region.
+  await vi.waitFor(() => expect(client.statements()).toContainEqual(expect.objectContaining({ operationType: 'placement.transition', code: 'Running' })), 5_000);
+  await vi.waitFor(() => expect(written).toContain(RESOURCES.Pod.path('old', 'payments')), 5_000);
+  expect(getState.mock.calls.filter(([key]) => key.endsWith('/old-uid'))).toEqual([]);
   await operator.stop();
 });
 
@@ -74,7 +80,7 @@ it('lets pods go that went while no operator looked, and reads only once which t
   const listState = vi.spyOn(client, 'listState');
   const api = clusterWith(RESOURCES.EncCluster.collection, { metadata: { name: clusterPut().name, uid: 'c', resourceVersion: '1', deletionTimestamp: '2026-01-01T00:00:00Z' } });
   const [logger, metrics] = [silentLogger(), createMetrics()];
-  const operator = new Operator({ api, client, genesis: ledger.genesis, logger, metrics, informers: createInformers(api, logger, metrics), identity: 'one' });
+  const operator = new Operator({ api, client, genesis: ledger.genesis, logger, metrics, informers: createInformers(api, logger, metrics), books: new PodBooks(client, logger), identity: 'one' });
   await operator.start();
   await vi.waitFor(() => expect(client.statements()).toContainEqual(expect.objectContaining({ operationType: 'placement.transition', code: 'Released' })), 5_000);
   expect(listState.mock.calls.filter(([prefix]) => prefix === 'admission/')).toHaveLength(1);
@@ -88,7 +94,7 @@ it('sends a PolicyException that was refused again when policies change: its pol
   exception.spec.expiresAt = new Date(client.head().timestamp + 3_600_000).toISOString();
   const api = clusterWith(RESOURCES.PolicyException.collection, exception);
   const [logger, metrics] = [silentLogger(), createMetrics()];
-  const operator = new Operator({ api, client, genesis: client.ledger.genesis, logger, metrics, informers: createInformers(api, logger, metrics), identity: 'one' });
+  const operator = new Operator({ api, client, genesis: client.ledger.genesis, logger, metrics, informers: createInformers(api, logger, metrics), books: new PodBooks(client, logger), identity: 'one' });
   const answers = () => client.statements().flatMap(({ operationType, code }) => (operationType === 'exception.put' ? [code] : []));
   const isTold = () => expect(client.statements().at(-1)).toMatchObject({ operationType: 'reconcile.report' });
   await operator.start();
@@ -106,7 +112,7 @@ it('reads all nodes for the status of an EncCluster once for many that have chan
   Object.assign(cluster.metadata, { uid: 'u', generation: 1, resourceVersion: '1', finalizers: [FINALIZER] });
   const api = clusterWith(RESOURCES.EncCluster.collection, cluster);
   const [logger, metrics] = [silentLogger(), createMetrics()];
-  const operator = new Operator({ api, client, genesis: client.ledger.genesis, logger, metrics, informers: createInformers(api, logger, metrics), identity: 'one' });
+  const operator = new Operator({ api, client, genesis: client.ledger.genesis, logger, metrics, informers: createInformers(api, logger, metrics), books: new PodBooks(client, logger), identity: 'one' });
   await operator.start();
   await vi.waitFor(() => expect(client.statements().at(-1)).toMatchObject({ operationType: 'reconcile.report' }), 10_000);
   const listState = vi.spyOn(client, 'listState');
@@ -137,7 +143,7 @@ it('says of a pod whose flow somebody is to be told of, and of the rule, that no
   const namespace = { metadata: { name: 'payments', uid: 'n', resourceVersion: '1', labels } };
   const api = clusterOf({ [RESOURCES.Pod.collection]: pod, [RESOURCES.Namespace.collection]: namespace, [RESOURCES.TrafficRule.collection]: trafficRule }, (path, object) => written.push({ path, object }));
   const [logger, metrics] = [silentLogger(), createMetrics()];
-  const operator = new Operator({ api, client, genesis: ledger.genesis, logger, metrics, informers: createInformers(api, logger, metrics), identity: 'one' });
+  const operator = new Operator({ api, client, genesis: ledger.genesis, logger, metrics, informers: createInformers(api, logger, metrics), books: new PodBooks(client, logger), identity: 'one' });
   await operator.start();
   const note = expect.stringContaining('notices.invalid') as string;
   for (const name of ['tool', 'told-of'])
@@ -165,7 +171,7 @@ it('closes the flows of pods whose namespace it hears of after them, and makes i
   workload.spec.clusterRef = clusterPut().name;
   const api = { ...clusterOf({ [RESOURCES.Pod.collection]: pod, [RESOURCES.Workload.collection]: workload }, (path) => written.push(path)), watch };
   const [logger, metrics] = [silentLogger(), createMetrics()];
-  const operator = new Operator({ api, client, genesis: ledger.genesis, logger, metrics, informers: createInformers(api, logger, metrics), identity: 'one' });
+  const operator = new Operator({ api, client, genesis: ledger.genesis, logger, metrics, informers: createInformers(api, logger, metrics), books: new PodBooks(client, logger), identity: 'one' });
   await operator.start();
   await new Promise((resolve) => setTimeout(resolve, 1_000));
   expect(written.filter((path) => /networkpolicies|deployments/.test(path))).toEqual([]);

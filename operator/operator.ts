@@ -8,7 +8,6 @@ import { SCHEDULER_NAME } from '../api/labels.js';
 import { ENFORCES_ANNOTATION } from '../api/networkEnforces.js';
 import { createControllers, type Controllers } from './controllers.js';
 import { ValidatorWatch, WINDOW_BLOCKS } from './encCluster/validatorWatch.js';
-import { AdmissionBook } from './enforcement/admissionBook.js';
 import type { ClusterDns } from './enforcement/clusterDns.js';
 import { EnforcementWatch } from './enforcement/enforcementWatch.js';
 import { HiddenPodWatch } from './enforcement/hiddenPodWatch.js';
@@ -18,8 +17,9 @@ import { workloadKeyOf, type Informers } from './informers.js';
 import { ChainClock } from './ledger/chainClock.js';
 import { ChainFeed } from './ledger/chainFeed.js';
 import { ChainWriter } from './ledger/chainWriter.js';
-import { DecisionBook } from './ledger/decisionBook.js';
+import { groupOf } from './ledger/decisionBook.js';
 import type { NodeAccounts } from './ledger/nodeAccounts.js';
+import type { PodBooks } from './ledger/podBooks.js';
 import { reportOf } from './node/decide.js';
 import { LostNodes } from './node/lostNodes.js';
 import { ServiceTable } from './resolver/serviceTable.js';
@@ -38,8 +38,9 @@ export interface OperatorOptions {
   genesis: Genesis;
   logger: Logger;
   metrics: OperatorMetrics;
-  /** May have been started already. */
+  /** These two may have been started already. */
   informers: Informers;
+  books: PodBooks;
   /** Name of this process in events. */
   identity: string;
   nodeAccounts?: NodeAccounts;
@@ -71,13 +72,11 @@ export class Operator {
   readonly #informers: Informers;
   readonly #controllers: Controllers;
   readonly #feed: ChainFeed;
-  readonly #decisions: DecisionBook;
   readonly #running = new RunningPods();
   readonly #watch: EnforcementWatch;
   readonly #services: ServiceTable;
   readonly #lostNodes = new LostNodes();
   readonly #regions: NodeRegions;
-  readonly #admissions: AdmissionBook;
   readonly #sampler: UsageSampler;
   readonly #chain: ChainWriter;
   /** Nodes whose loss is being declared. */
@@ -89,15 +88,14 @@ export class Operator {
 
   constructor(private readonly options: OperatorOptions) {
     const { api, client, genesis, logger, metrics, informers, identity, nodeAccounts, dns } = options;
+    const { admissions, decisions } = options.books;
     this.#informers = informers;
     this.#feed = new ChainFeed(client, logger);
-    this.#decisions = new DecisionBook(client, logger);
     this.#services = new ServiceTable(client, logger, ({ serviceId }) => this.#controllers.services.queue.add(serviceId));
     const validators = new ValidatorWatch(client, genesis.consensus);
     const chain = (this.#chain = new ChainWriter(client, metrics));
     const events = new EventRecorder(api, logger, identity);
     const pod = (uid: string) => this.#running.get(uid);
-    const admissions = (this.#admissions = new AdmissionBook(client));
     const { now } = new ChainClock(client);
     const regions = (this.#regions = new NodeRegions(client));
     const allNodes = () => this.#informers.nodes.list().map(({ metadata }) => metadata.name);
@@ -108,7 +106,7 @@ export class Operator {
       client,
       chain,
       informers: this.#informers,
-      decisions: this.#decisions,
+      decisions,
       validators,
       events,
       logger,
@@ -124,11 +122,10 @@ export class Operator {
       dns,
       now,
     });
-    this.#watch = new EnforcementWatch({ client, running: this.#running, admissions, regions, queues: this.#controllers, logger, now });
+    this.#watch = new EnforcementWatch({ client, running: this.#running, admissions, regions, queues: this.#controllers, now });
     this.#feed.onBlock((block) => {
       now();
       validators.block(block);
-      admissions.note(block);
       this.#lostNodes.block(block);
     });
     this.#followCluster();
@@ -137,8 +134,8 @@ export class Operator {
 
   /** Resolves when the local copies are complete and the controllers run. */
   async start(): Promise<void> {
-    await Promise.all(this.#informers.all.map((informer) => informer.start()));
-    const { client } = this.options;
+    const { client, books } = this.options;
+    await Promise.all([...this.#informers.all.map((informer) => informer.start()), books.start()]);
     const { height } = client.head();
     const [nodes, beats] = await Promise.all([client.listState<NodeRecord>(stateKeys.node('')), client.listState<{ name: string; time: number }>(stateKeys.beat(''))]);
     this.#lostNodes.begin(nodes.map(({ value }) => value), beats.map(({ value }) => value), height);
@@ -146,7 +143,7 @@ export class Operator {
     // Before anything is done by it: a Service whose sharing is not known yet looks like one that nobody serves.
     await this.#services.start();
     for (const controller of this.#controllers.all) controller.start();
-    await this.#watch.start();
+    this.#watch.start();
     this.#sampler.start();
     this.#firstSweep = setTimeout(() => void this.#sweep(), FIRST_SWEEP_MS);
     this.#sweeping = setInterval(() => {
@@ -174,7 +171,7 @@ export class Operator {
   #followCluster(): void {
     const { pods, deployments, jobs, nodes, namespaces, workloads, networkPolicies, othersNetworkPolicies, services, encClusters } = this.#informers;
     const { scheduler, nodes: nodeController, isOthers } = this.#controllers;
-    // Before all others, about each of which a new leader asks the ledger.
+    // Before all others.
     for (const { metadata, spec } of pods.list()) if (spec.schedulerName === SCHEDULER_NAME && !spec.nodeName) scheduler.queue.add(metadata.uid);
     pods.onChange((change) => {
       const { uid } = change.object.metadata;
@@ -211,7 +208,6 @@ export class Operator {
   #followChain(): void {
     const { encClusters, agreements, bisoPolicies, trafficRules, policyExceptions, workloads, waiting } = this.#controllers;
     this.#feed.onReceipt((predicate) => {
-      this.#decisions.note(predicate);
       for (const node of this.#lostNodes.receipt(predicate)) this.#nodeLostOrBack(node);
       if (predicate.outcome === 'applied') this.#applied(predicate);
       this.#addInstructed(this.#controllers.receipts.note(predicate));
@@ -315,11 +311,10 @@ export class Operator {
 
   /** Pods that went while nobody watched are released. */
   async #sweep(): Promise<void> {
-    const { client, logger } = this.options;
+    const { client, logger, books } = this.options;
     try {
-      const admissions = await this.#admissions.all();
       const clusters = new Set(this.#informers.encClusters.list().map(({ metadata }) => metadata.name));
-      const missing = gonePods({ admissions, clusters, exists: (uid) => this.#running.get(uid) !== undefined, now: client.head().timestamp });
+      const missing = gonePods({ admissions: books.admissions.all(), clusters, exists: (uid) => this.#running.get(uid) !== undefined, now: client.head().timestamp });
       const gone = await confirmedGone(this.options.api, missing);
       for (const uid of gone) this.#controllers.scheduler.queue.add(uid);
       if (gone.length > 0) logger.info('pods are gone that the ledger still counts', { pods: gone.length });
@@ -328,9 +323,4 @@ export class Operator {
       logger.warn(`looking for gone pods: ${message}`, { code });
     }
   }
-}
-
-/** Members of a pod group that one request placed. */
-function groupOf(details: unknown): { podUid: string }[] {
-  return (details as { group?: { podUid: string }[] } | undefined)?.group ?? [];
 }

@@ -1,5 +1,5 @@
 // What pods were admitted with is known from the blocks, for as long as they are there.
-import { expect, it, vi } from 'vitest';
+import { expect, it } from 'vitest';
 import type { TransactionType } from '../../chain/types.js';
 import { someFacts } from '../../policy/testing/builders.js';
 import { AdmissionBook } from './admissionBook.js';
@@ -16,19 +16,4 @@ it('forgets a pod that is released: whoever makes and deletes large ones all day
   expect(book.known(uid)).toEqual(facts);
   book.note(block('placement.transition', { podUid: uid, to: 'Released' }, { outcome: 'applied', code: 'Released' }));
   expect(book.known(uid)).toBeUndefined();
-});
-
-it('reads the list of all once, and nothing of it that was let go meanwhile', async () => {
-  const record = (uid: string) => ({ key: uid, value: { facts: { object: { uid } } } });
-  let tell: (records: object[]) => void = () => undefined;
-  const listState = vi.fn(() => new Promise<never>((resolve) => (tell = resolve as never)));
-  listState.mockRejectedValueOnce(new Error('nobody answered'));
-  const book = new AdmissionBook({ getState: () => Promise.reject(new Error('unasked')), listState });
-  await expect(book.load()).rejects.toThrow('nobody answered');
-  const [all] = [book.all(), book.load()];
-  book.note(block('placement.transition', { podUid: 'gone', to: 'Released' }, { outcome: 'applied', code: 'Released' }));
-  tell([record('there'), record('gone')]);
-  expect([...(await all)]).toEqual([{ object: { uid: 'there' } }]);
-  await book.all();
-  expect(listState).toHaveBeenCalledTimes(2);
 });

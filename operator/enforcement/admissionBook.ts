@@ -3,18 +3,18 @@ import type { ChainClient } from '../../chain/client/types.js';
 import { stateKeys, type AdmissionRecord, type FinalisedBlock, type SignedTransaction } from '../../chain/types.js';
 import type { AdmissionFacts } from '../../policy/types.js';
 import type { Statement } from '../../receipts/types.js';
+import { RecordCopy } from '../ledger/recordCopy.js';
 
 const VERDICT = '"type":"admission.verdict"';
 const TRANSITION = '"type":"placement.transition"';
 
 export class AdmissionBook {
   /** By pod uid. */
-  readonly #facts = new Map<string, AdmissionFacts>();
-  #loaded: Promise<void> | undefined;
-  /** Since the list was asked for, which may still name them; undefined when it was read. */
-  #released: Set<string> | undefined;
+  readonly #facts: RecordCopy<AdmissionRecord, AdmissionFacts>;
 
-  constructor(private readonly client: Pick<ChainClient, 'getState' | 'listState'>) {}
+  constructor(private readonly client: Pick<ChainClient, 'getState' | 'listState'>) {
+    this.#facts = new RecordCopy(client, stateKeys.admission(''), ({ facts }) => facts);
+  }
 
   /** To be called with every block. What a pod was admitted with is forgotten when the ledger lets the pod go. */
   note({ transactions, statements }: Pick<FinalisedBlock, 'transactions' | 'statements'>): void {
@@ -23,36 +23,18 @@ export class AdmissionBook {
       const { body } = JSON.parse(raw) as SignedTransaction<'admission.verdict'> | SignedTransaction<'placement.transition'>;
       const { code, outcome } = (JSON.parse(statements[index]!) as Statement).predicate;
       if (body.type === 'admission.verdict' && code === 'Admitted') this.#facts.set(body.payload.facts.object.uid, body.payload.facts);
-      if (body.type === 'placement.transition' && body.payload.to === 'Released' && outcome === 'applied') this.#forget(body.payload.podUid);
+      if (body.type === 'placement.transition' && body.payload.to === 'Released' && outcome === 'applied') this.#facts.set(body.payload.podUid, undefined);
     });
-  }
-
-  #forget(uid: string): void {
-    this.#facts.delete(uid);
-    this.#released?.add(uid);
   }
 
   /** Everything the ledger has, in one listing; once. */
   load(): Promise<void> {
-    return (this.#loaded ??= this.#read().catch((error: unknown) => {
-      this.#loaded = undefined;
-      throw error;
-    }));
+    return this.#facts.load();
   }
 
-  async #read(): Promise<void> {
-    const released = (this.#released = new Set<string>());
-    for (const { value } of await this.client.listState<AdmissionRecord>('admission/')) {
-      const { uid } = value.facts.object;
-      if (!released.has(uid)) this.#facts.set(uid, value.facts);
-    }
-    this.#released = undefined;
-  }
-
-  /** Of all pods that the ledger counts. */
-  async all(): Promise<Iterable<AdmissionFacts>> {
-    await this.load();
-    return this.#facts.values();
+  /** Of all pods that the ledger counts, once it is loaded. */
+  all(): Iterable<AdmissionFacts> {
+    return this.#facts.all();
   }
 
   /** undefined: no verdict admitted it. */

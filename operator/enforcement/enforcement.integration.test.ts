@@ -16,6 +16,7 @@ import type { NodePlace } from '../agent/config.js';
 import { ownCommitments } from '../agent/ownCommitments.js';
 import { ChainWriter } from '../ledger/chainWriter.js';
 import { createInformers, stopInformers, type Informers } from '../informers.js';
+import { PodBooks } from '../ledger/podBooks.js';
 import { Operator } from '../operator.js';
 import { EventRecorder } from '../runtime/eventRecorder.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
@@ -131,7 +132,7 @@ beforeAll(async () => {
   own = kubeApiFromFile(file);
   const metrics = createMetrics();
   informers = createInformers(own, silentLogger(), metrics);
-  operator = new Operator({ api: own, client, genesis: ledger.genesis, logger: silentLogger(), metrics, informers, identity: 'test' });
+  operator = new Operator({ api: own, client, genesis: ledger.genesis, logger: silentLogger(), metrics, informers, books: new PodBooks(client, silentLogger()), identity: 'test' });
   await operator.start();
   const cluster = sample('EncCluster') as KubeObject;
   cluster.metadata.name = 'eu-cluster';

@@ -19,7 +19,7 @@ import type { OperatorMetrics } from '../runtime/metrics.js';
 import type { AdmissionBook } from './admissionBook.js';
 import type { ClusterDns } from './clusterDns.js';
 import { changedSince } from './changedSince.js';
-import { decide, STOP_WITHIN_S, TEMPLATE_HASHES, type Step } from './decide.js';
+import { decide, STOP_WITHIN_S, TEMPLATE_HASHES, type Seen, type Step } from './decide.js';
 import { judge, type Judgement } from './judge.js';
 import { CUT_POLICY, type NetworkPolicy } from './networkPolicies.js';
 import type { NodeRegions } from './nodeRegions.js';
@@ -109,7 +109,21 @@ export class EnforcementReconciler implements Reconciler {
     const { namespace } = pod.metadata;
     const { running, networkPoliciesOf, isKeptOpen, now, dns } = this.sources;
     const wanted = await this.#wantedInPlaceOf(pod);
-    return this.#inTurn(pod, decide({ pod, judgement, region, neighbours: running.inNamespace(namespace), now: now(), openedBy: isKeptOpen(namespace) ? CUT_POLICY : openedBy(pod, networkPoliciesOf(namespace), dns), wanted }));
+    // Looked up only for a pod that is moved or cut off: for each of a namespace's pods, a scan would take their number squared.
+    const seen: Seen = {
+      pod,
+      judgement,
+      region,
+      now: now(),
+      wanted,
+      get neighbours() {
+        return running.inNamespace(namespace);
+      },
+      get openedBy() {
+        return isKeptOpen(namespace) ? CUT_POLICY : openedBy(pod, networkPoliciesOf(namespace), dns);
+      },
+    };
+    return this.#inTurn(pod, decide(seen));
   }
 
   #inTurn({ metadata: { uid } }: Pod, step: Step): Step {

@@ -3,10 +3,8 @@ import { isDeepStrictEqual } from 'node:util';
 import { RUNTIME_LABELS } from '../../api/labels.js';
 import type { ChainClient } from '../../chain/client/types.js';
 import type { PolicySet } from '../../policy/types.js';
-import { describeError } from '../../kube/describeError.js';
 import type { Change } from '../../kube/informer.js';
 import { isReady, type Pod } from '../../kube/kubeObject.js';
-import type { Logger } from '../runtime/logger.js';
 import type { WorkQueue } from '../runtime/workQueue.js';
 import type { AdmissionBook } from './admissionBook.js';
 import { concernedBy } from './affected.js';
@@ -32,7 +30,6 @@ export interface WatchSources {
   admissions: AdmissionBook;
   regions: NodeRegions;
   queues: { enforcement: Queued; networks: Queued; reports: Queued };
-  logger: Logger;
   /** What time it is for the validators, ms since the epoch. */
   now: () => number;
 }
@@ -55,16 +52,9 @@ export class EnforcementWatch {
 
   constructor(private readonly sources: WatchSources) {}
 
-  /** One listing of the ledger, so that a full scan asks it nothing pod by pod. */
-  async start(): Promise<void> {
-    const { admissions, client, logger } = this.sources;
-    this.#set = client.policySet();
-    try {
-      await admissions.load();
-    } catch (error) {
-      const { code, message } = describeError(error);
-      logger.warn(`listing admissions: ${message}; each is read when it is needed`, { code });
-    }
+  /** When the admissions are loaded, so that a full scan asks the ledger nothing pod by pod. */
+  start(): void {
+    this.#set = this.sources.client.policySet();
     this.everything();
     this.#awaitEnding();
   }

@@ -1,5 +1,4 @@
 // Makes NetworkPolicies of the traffic light: for each class and region of data in a namespace, which regions its pods may send to. Pure.
-import { isDeepStrictEqual } from 'node:util';
 import { LABELS, REGIONS, RUNTIME_LABELS } from '../../api/labels.js';
 import { recipientFault } from '../../api/noticeRecipient.js';
 import { evaluate } from '../../policy/evaluate.js';
@@ -174,13 +173,6 @@ function groupPolicy(namespace: string, { classification, sourceRegion, answers,
 /** Every NetworkPolicy that the namespace is to have. */
 export function wantedPolicies(namespace: string, groups: readonly Group[], anyCut: boolean, dns = USUAL_DNS): NetworkPolicy[] {
   return [...(anyCut ? [cutPolicy(namespace)] : []), ...groups.flatMap((group) => groupPolicy(namespace, group, dns))];
-}
-
-/** Whether `live` selects the same pods as `wanted`, and opens nothing that this does not. */
-export function isAsStrict(live: NetworkPolicy | undefined, wanted: NetworkPolicy): boolean {
-  const rulesOf = ({ spec }: NetworkPolicy) => (spec['egress'] ?? []) as unknown[];
-  if (!live || !isDeepStrictEqual({ ...live.spec, egress: [] }, { ...wanted.spec, egress: [] })) return false;
-  return rulesOf(live).every((rule) => rulesOf(wanted).some((allowed) => isDeepStrictEqual(rule, allowed)));
 }
 
 /** When a rule's time of day next begins or ends, ms since the epoch. */

@@ -176,8 +176,8 @@ describe('what somebody does to keep NetworkPolicies from being put right', () =
 
 describe('a pod that is to be bound', () => {
   const admitted = { first: someFacts({ time: NOON }), second: someFacts({ time: NOON }), open: someFacts({ time: NOON, data: { classification: 'Public' } }) };
-  function stand(left?: Map<string, NetworkPolicy>) {
-    const started = start(undefined, admitted, true, left);
+  function stand() {
+    const started = start(undefined, admitted);
     const isReady = (uid: string) => {
       const pod = { metadata: { uid, name: uid, namespace: 'payments' }, spec: {} } as unknown as Pod;
       started.running.put(pod);
@@ -192,16 +192,6 @@ describe('a pod that is to be bound', () => {
     await pass();
     expect([[...policies.keys()], gated.woken]).toEqual([['payments/enc-flows-restricted-eu'], ['first']]);
     expect([await isReady('first'), await isReady('second'), gated.passes]).toEqual([true, true, ['payments']]);
-  });
-
-  it('does not wait for a new leader’s first pass where the last one left a NetworkPolicy that is strict enough', async () => {
-    const { isReady, pass, policies } = stand();
-    await isReady('first');
-    await pass();
-    const [[key, left]] = [...policies] as [[string, NetworkPolicy]];
-    const withSpec = (spec: object) => stand(new Map([[key, { ...left, spec: { ...left.spec, ...spec } }]])).isReady('second');
-    expect([await withSpec({}), await withSpec({ egress: [] })]).toEqual([true, true]);
-    expect([await withSpec({ egress: [{}] }), await withSpec({ podSelector: { matchLabels: { a: 'b' } } }), await withSpec({ policyTypes: ['Ingress'] })]).toEqual([false, false, false]);
   });
 
   it('waits again when the policies have changed', async () => {
@@ -241,7 +231,7 @@ describe('a pod that is to be bound', () => {
     expect(await isReady('open')).toBe(true);
     api.patch = patch;
     await pass();
-    expect([gated.woken, await isReady('first')]).toEqual([['first', 'first'], true]);
+    expect([gated.woken, await isReady('first')]).toEqual([['first', 'open', 'first'], true]);
   });
 });
 

@@ -1,5 +1,4 @@
 // Keeps the NetworkPolicies of one namespace as the traffic light wants them: makes, mends what was edited by hand, and takes away. Keys are namespaces.
-import { setImmediate } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { LRUCache } from 'lru-cache';
 import type { EncCluster } from '../../api/index.js';
@@ -15,17 +14,18 @@ import type { PassResult, Reconciler } from '../runtime/controller.js';
 import { describeError } from '../../kube/describeError.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
 import { isKubeError, isTooLarge } from '../../kube/kubeError.js';
-import { keyOf, RESOURCES, type Pod } from '../../kube/kubeObject.js';
+import { RESOURCES, type Pod } from '../../kube/kubeObject.js';
 import type { OperatorMetrics } from '../runtime/metrics.js';
 import { serverSideApply } from '../../kube/serverSideApply.js';
 import { mergePatch } from '../runtime/statusWriter.js';
+import { TimeSlices } from '../runtime/timeSlices.js';
 import { noticeOf, senderOf, type Notice, type Sender } from '../notices/notice.js';
 import { nextLate, readOwed, toldOf, type NoticeBook, type Owed } from '../notices/noticeBook.js';
 import { isOver } from '../scheduler/decide.js';
 import type { AdmissionBook } from './admissionBook.js';
 import type { ClusterDns } from './clusterDns.js';
 import { NetworkPolicyPending, type NetworkGate, type Written } from './networkGate.js';
-import { answerTo, CUT_POLICY, cutPolicy, flowsPolicyName, isAsStrict, labelsAskedFor, LIGHTS_ANNOTATION, nextEnd, nextWindow, NOTICES_ANNOTATION, wantedPolicies, type Answer, type Group, type How, type NetworkPolicy } from './networkPolicies.js';
+import { answerTo, CUT_POLICY, cutPolicy, flowsPolicyName, labelsAskedFor, LIGHTS_ANNOTATION, nextEnd, nextWindow, NOTICES_ANNOTATION, wantedPolicies, type Answer, type Group, type How, type NetworkPolicy } from './networkPolicies.js';
 import type { RunningPods } from './runningPods.js';
 
 export interface NetworkSources {
@@ -112,20 +112,14 @@ function sendersOf({ askers }: Question): Sender[] {
   return [...senders.values()];
 }
 
-/** Then whatever else waits has its turn, the lease above all. */
-const SLICE_MS = 5;
-
 async function answered(asked: readonly Questions[], namespace: AdmissionFacts['namespace'], set: PolicySet, how: How): Promise<Answers[]> {
   const groups: Answers[] = [];
-  let began = performance.now();
+  const slices = new TimeSlices();
   for (const { group, questions } of asked) {
     const answers: Answer[] = [];
     const notices: Notice[] = [];
     for (const question of questions.values()) {
-      if (performance.now() - began > SLICE_MS) {
-        await setImmediate();
-        began = performance.now();
-      }
+      await slices.next();
       const answer = answerTo({ ...question.first, namespace }, set, how);
       answers.push(answer);
       const senders = answer.tell.length > 0 ? sendersOf(question) : [];
@@ -154,8 +148,6 @@ export class NetworkReconciler implements Reconciler {
   readonly #cutting = new Map<string, number>();
   /** By namespace, how often its cut was put right since the first time in a minute. */
   readonly #reopened = new LRUCache<string, number>({ max: REMEMBERED, ttl: 60_000, noUpdateTTL: true });
-  /** Namespaces of which a pass has read all pods since this operator leads. */
-  readonly #read = new LRUCache<string, true>({ max: REMEMBERED });
   #book: QuestionBook | undefined;
 
   constructor(private readonly sources: NetworkSources) {}
@@ -192,17 +184,7 @@ export class NetworkReconciler implements Reconciler {
     const labels = namespaceLabels(metadata.namespace);
     if (!facts?.data || !facts.pod || (labels && enforcingCluster(set, { name: metadata.namespace, labels }) === null)) return true;
     if (!labels) throw new NetworkPolicyPending(`the operator has not heard of namespace ${metadata.namespace} yet`);
-    // A new leader's first pass waits for what all pods of the namespace were admitted with.
-    if (!this.#read.has(metadata.namespace) && this.#isLimitedAlready({ ...facts, namespace: { name: metadata.namespace, labels } }, set)) return true;
     return gate.lets(metadata, this.#bookOf(set).of(facts), set);
-  }
-
-  /** Whether what is there limits a pod at least as its own answer would, with nothing left to a service mesh. */
-  #isLimitedAlready(facts: AdmissionFacts, set: PolicySet): boolean {
-    const { networkPolicies, dns, now } = this.sources;
-    const { classification, sourceRegion } = facts.data!;
-    const answers = [answerTo(facts, set, { time: now(), elsewhere: new Set() })];
-    return wantedPolicies(facts.namespace.name, [{ classification, sourceRegion, answers }], false, dns).every((wanted) => isAsStrict(networkPolicies.get(keyOf(wanted)), wanted));
   }
 
   /** Before a pod is labelled: so that it is cut off from the moment on at which it is. */
@@ -274,7 +256,6 @@ export class NetworkReconciler implements Reconciler {
       groups.set(key, entry);
     }
     const asked = [...groups.values()];
-    this.#read.set(namespace, true);
     gate.keep(namespace, (question) => asked.some(({ questions }) => questions.has(question)));
     return asked;
   }

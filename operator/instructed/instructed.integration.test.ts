@@ -14,6 +14,7 @@ import { startControlPlane, type ControlPlane } from '../../e2e/cluster/controlP
 import { kubectlFor } from '../../e2e/stack/kubectl.js';
 import { writeServiceAccountKubeconfig } from '../../e2e/stack/serviceAccountKubeconfig.js';
 import { createInformers, stopInformers, type Informers } from '../informers.js';
+import { PodBooks } from '../ledger/podBooks.js';
 import { Operator } from '../operator.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
 import { kubeApiFromFile } from '../../kube/kubeApiFromFile.js';
@@ -53,7 +54,7 @@ beforeAll(async () => {
   own = kubeApiFromFile(file);
   const metrics = createMetrics();
   informers = createInformers(own, silentLogger(), metrics);
-  operator = new Operator({ api: own, client, genesis: ledger.genesis, logger: silentLogger(), metrics, informers, identity: 'test' });
+  operator = new Operator({ api: own, client, genesis: ledger.genesis, logger: silentLogger(), metrics, informers, books: new PodBooks(client, silentLogger()), identity: 'test' });
   await operator.start();
 });
 afterAll(async () => {

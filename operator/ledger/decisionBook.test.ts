@@ -5,13 +5,15 @@ import type { Pod } from '../../kube/kubeObject.js';
 import { silentLogger } from '../testing/silentLogger.js';
 import { DecisionBook } from './decisionBook.js';
 
+const block = (predicate: Partial<ReceiptPredicate>) => ({ statements: [JSON.stringify({ predicate: { object: { kind: 'Pod', name: 'a', uid: 'u' }, blockHeight: 7, receiptId: 'r', ...predicate } })] });
+
 it.each([
   ['was released, though the pod is back, as after a restored backup', 'placement.transition', 'Released'],
   ['could not get to its node, and waits for another', 'placement.request', 'Waiting'],
 ])('believes in no placement of a pod that %s', async (_what, operationType, code) => {
   const book = new DecisionBook({ getState: async () => ({ value: undefined, height: 9 }) } as unknown as ChainClient, silentLogger());
   const pod = { metadata: { name: 'a', namespace: 'payments', uid: 'u' }, spec: { nodeName: 'eu-1' } } as Pod;
-  const receipt = (type: string, what: string) => ({ operationType: type, code: what, object: { kind: 'Pod', name: 'a', uid: 'u' }, details: { node: 'eu-1' }, blockHeight: 7, receiptId: 'r' }) as ReceiptPredicate;
+  const receipt = (type: string, what: string) => block({ operationType: type, code: what, details: { node: 'eu-1' } });
   book.note(receipt('placement.request', 'Placed'));
   expect(await book.of(pod)).toMatchObject({ node: 'eu-1', height: 7 });
   book.note(receipt(operationType, code));

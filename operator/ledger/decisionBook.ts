@@ -1,38 +1,71 @@
-// The certified placement of each pod with its receipt: from blocks as they come, else read from the ledger with its proof.
+// The certified placement of each pod with its receipt: from one listing and from blocks as they come, else read from the ledger with its proof.
 import type { WorkloadDecision } from '../../api/index.js';
 import type { ChainClient } from '../../chain/client/types.js';
-import { stateKeys, type SchedulingDecision } from '../../chain/types.js';
+import { stateKeys, type FinalisedBlock, type SchedulingDecision } from '../../chain/types.js';
 import type { ReceiptPredicate, Statement } from '../../receipts/types.js';
 import { describeError } from '../../kube/describeError.js';
-import { boundedCache } from '../runtime/boundedCache.js';
 import type { Logger } from '../runtime/logger.js';
 import type { Pod } from '../../kube/kubeObject.js';
+import type { Followed } from '../scheduler/decide.js';
+import { RecordCopy } from './recordCopy.js';
 
 interface Placed {
   node: string;
   height: number;
-  /** Undefined: nobody has asked for it yet. */
-  receiptId: string | undefined;
+  /** Absent where it was read by itself: a block may have changed it while the answer was on its way. */
+  state?: SchedulingDecision['state'];
+  /** Absent while nobody has asked for it. */
+  receiptId?: string | undefined;
 }
 
+const PLACEMENT = '"operationType":"placement.';
 /** After these a pod has no placement: one that was released may come back, with its cluster's restored backup, and one that could not get to its node waits for another. */
 const WITHOUT: readonly string[] = ['Released', 'Waiting', 'RefusedByPolicy'];
 
+/** Members of a pod group that one request placed; of a large one, the receipt leaves the nodes out. */
+export function groupOf(details: unknown): { podUid: string; node?: string }[] {
+  return (details as { group?: { podUid: string; node?: string }[] } | undefined)?.group ?? [];
+}
+
 export class DecisionBook {
-  readonly #placed = boundedCache<Placed>(50_000);
+  /** By pod uid. */
+  readonly #placed: RecordCopy<SchedulingDecision, Placed>;
 
   constructor(
     private readonly client: ChainClient,
     private readonly logger: Logger,
-  ) {}
+  ) {
+    this.#placed = new RecordCopy(client, stateKeys.decision(''), ({ targetNode: node, height, state }) => ({ node, height, state }));
+  }
 
-  /** To be called with every receipt of the blocks. */
-  note({ operationType, code, object, details, blockHeight, receiptId }: ReceiptPredicate): void {
+  /** Everything the ledger has, in one listing; once. */
+  load(): Promise<void> {
+    return this.#placed.load();
+  }
+
+  /** To be called with every block. */
+  note({ statements }: Pick<FinalisedBlock, 'statements'>): void {
+    for (const text of statements) if (text.includes(PLACEMENT)) this.#noteReceipt((JSON.parse(text) as Statement).predicate);
+  }
+
+  #noteReceipt({ operationType, code, object, details, blockHeight: height, receiptId }: ReceiptPredicate): void {
     if (!operationType.startsWith('placement.') || !object?.uid) return;
-    if (WITHOUT.includes(code)) this.#placed.delete(object.uid);
-    if (operationType !== 'placement.request' || code !== 'Placed') return;
-    const { node } = details as { node: string };
-    this.#placed.set(object.uid, { node, height: blockHeight, receiptId });
+    const { uid } = object;
+    const { node, to } = (details ?? {}) as { node?: string; to?: SchedulingDecision['state'] };
+    if (WITHOUT.includes(code)) this.#placed.set(uid, undefined);
+    else if (operationType === 'placement.request' && code === 'Placed') {
+      for (const member of groupOf(details)) this.#placed.set(member.podUid, member.node === undefined ? undefined : { node: member.node, height, state: 'Scheduled' });
+      this.#placed.set(uid, { node: node!, height, state: 'Scheduled', receiptId });
+    } else if (operationType === 'placement.transition' && code === to) {
+      const placed = this.#placed.get(uid);
+      this.#placed.set(uid, placed && { ...placed, state: to });
+    }
+  }
+
+  /** As of the last block, where that is known without asking anybody. */
+  known(uid: string): Followed | undefined {
+    const placed = this.#placed.get(uid);
+    return placed?.state && { targetNode: placed.node, height: placed.height, state: placed.state };
   }
 
   /** Where a certified decision put it. */
@@ -56,8 +89,8 @@ export class DecisionBook {
     if (known || !spec.nodeName) return known;
     const { value: decision } = await this.client.getState<SchedulingDecision>(stateKeys.decision(uid));
     if (!decision) return undefined;
-    const placed = { node: decision.targetNode, height: decision.height, receiptId: undefined };
-    this.#placed.set(uid, placed);
+    const placed = { node: decision.targetNode, height: decision.height };
+    if (!this.#placed.get(uid)) this.#placed.set(uid, placed);
     return placed;
   }
 

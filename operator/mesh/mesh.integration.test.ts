@@ -14,6 +14,7 @@ import { endpointsOnLedger } from '../agent/endpointsOnLedger.js';
 import { ServicePods } from '../agent/servicePods.js';
 import { createInformers, stopInformers, type Informers } from '../informers.js';
 import { ChainWriter } from '../ledger/chainWriter.js';
+import { PodBooks } from '../ledger/podBooks.js';
 import { Operator } from '../operator.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
 import { kubeApiFromFile } from '../../kube/kubeApiFromFile.js';
@@ -72,7 +73,7 @@ beforeAll(async () => {
   await admin.create(RESOURCES.Node.collection, { metadata: { name: NODE } });
   const own = await accountOf('enc-operator');
   informers = createInformers(own, logger, metrics);
-  operator = new Operator({ api: own, client, genesis: ledger.genesis, logger, metrics, informers, identity: 'test' });
+  operator = new Operator({ api: own, client, genesis: ledger.genesis, logger, metrics, informers, books: new PodBooks(client, silentLogger()), identity: 'test' });
   await operator.start();
   const keys = new Map([[NODE, { publicKey: '', privateKey: nodeSecret(NODE) }]]);
   pods = new ServicePods({ api: await accountOf('enc-node-agent'), logger, metrics, changed: () => beats.changed() });

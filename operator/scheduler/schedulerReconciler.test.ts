@@ -146,6 +146,7 @@ describe('what another operator began', () => {
       usage: () => undefined,
       cure: () => undefined,
       isEnforced: () => true,
+      placed: () => undefined,
       lost: (node: string) => (node === lost ? 'it was not heard' : undefined),
     };
     return { reconciler: new SchedulerReconciler(sources as unknown as SchedulerSources), api, sent: () => send.mock.calls.map(([type]) => type), payloads: () => send.mock.calls.map(([, payload]) => payload) };

@@ -43,6 +43,8 @@ export interface SchedulerSources {
   metrics: OperatorMetrics;
   /** By uid. */
   pod: (uid: string) => Pod | undefined;
+  /** The decision about a pod, where it is known without asking the ledger. */
+  placed: (uid: string) => Followed | undefined;
   waiting: WaitingPods;
   /** Whether pods of a namespace have verdicts. */
   isEnforced: (namespace: string) => boolean;
@@ -59,7 +61,8 @@ export interface SchedulerSources {
 
 interface Memory {
   firstSeen: number;
-  decision?: Followed & { message: string };
+  /** With why it was made, of a pod that is to be bound. */
+  decision?: Followed & { message?: string };
   receiptId: string;
   /** Here, which a copy of the cluster that is behind does not tell. */
   bound?: true;
@@ -96,7 +99,7 @@ export class SchedulerReconciler implements Reconciler {
     const pod = this.sources.pod(uid);
     const memory = this.#memoryOf(uid);
     // A pod that is not bound is asked for: the answer tells of a decision that was made before.
-    if (pod?.spec.nodeName && !memory.decision) memory.decision = await this.#readDecision(uid);
+    if (pod?.spec.nodeName && !memory.decision) memory.decision = await this.#decisionOf(uid);
     const step = await this.#next(pod, memory);
     switch (step.do) {
       case 'nothing':
@@ -141,6 +144,10 @@ export class SchedulerReconciler implements Reconciler {
     let memory = this.#memory.get(uid);
     if (!memory) this.#memory.set(uid, (memory = { firstSeen: performance.now(), receiptId: '', released: false, tooEarly: 0 }));
     return memory;
+  }
+
+  async #decisionOf(uid: string): Promise<Memory['decision']> {
+    return this.sources.placed(uid) ?? this.#readDecision(uid);
   }
 
   async #readDecision(uid: string, minHeight?: number): Promise<Memory['decision']> {
@@ -270,7 +277,7 @@ export class SchedulerReconciler implements Reconciler {
 
   async #bind(pod: Pod, memory: Memory): Promise<PassResult> {
     const { decision, receiptId, firstSeen } = memory;
-    const { targetNode, height, message } = decision!;
+    const { targetNode, height, message = '' } = decision!;
     const region = await this.sources.regions.of(targetNode);
     await claimVolumes(this.sources.api, pod, targetNode, this.#takenVolumes);
     if (!(await this.sources.isNetworkReady(pod))) return { quiet: 'it waits for the NetworkPolicies of its namespace' };
