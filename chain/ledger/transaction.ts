@@ -75,9 +75,9 @@ export function parseTransaction(raw: string): SignedTransaction | LedgerError {
   }
 }
 
-/** The same as transactionId of what was parsed from `raw`: the body's canonical JSON is a part of the transaction's. */
-export function idOfParsed(raw: string, { batch }: SignedTransaction): string {
-  const from = batch === undefined ? '{"body":'.length : raw.indexOf('},"body":') + '},"body":'.length;
+/** The same as transactionId, of a text that parseTransaction takes: the body's canonical JSON is a part of the transaction's. */
+export function idOfText(raw: string): string {
+  const from = raw.startsWith('{"body":') ? '{"body":'.length : raw.indexOf('},"body":') + '},"body":'.length;
   return sha256Hex(raw.slice(from, -SIGNATURE_MEMBER));
 }
 

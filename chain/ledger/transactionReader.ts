@@ -6,7 +6,7 @@ import { transactionMessage } from '../signedMessages.js';
 import type { SignedTransaction } from '../types.js';
 import { LedgerError } from './ledgerError.js';
 import { leafHashOfText } from '../../receipts/merkle/treeHash.js';
-import { idOfParsed, parseTransaction, signedMessage } from './transaction.js';
+import { idOfText, parseTransaction, signedMessage } from './transaction.js';
 
 export interface ReadTransaction {
   raw: string;
@@ -90,7 +90,7 @@ export class TransactionReader {
 
 function parse(raw: string): ReadTransaction | LedgerError {
   const transaction = parseTransaction(raw);
-  return transaction instanceof LedgerError ? transaction : { raw, id: idOfParsed(raw, transaction), transaction, leaf: leafHashOfText(raw) };
+  return transaction instanceof LedgerError ? transaction : { raw, id: idOfText(raw), transaction, leaf: leafHashOfText(raw) };
 }
 
 function badSignature({ id, transaction: { body } }: ReadTransaction): LedgerError {

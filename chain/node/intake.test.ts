@@ -2,7 +2,7 @@
 import { mkdirSync } from 'node:fs';
 import path from 'node:path';
 import { setImmediate as othersDone } from 'node:timers/promises';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { verifyEd25519 } from '../../crypto/ed25519.js';
 import { fromHex } from '../../crypto/encoding.js';
 import { sha256Hex } from '../../crypto/hash.js';
@@ -98,7 +98,9 @@ describe('Intake', () => {
     await first.chain.commit(executed, testCertificate(network, 1, executed.digest));
     await first.stop();
     const second = await start({ directory: first.directory });
+    const checked = vi.spyOn(second.chain.reader, 'readAsync');
     expect(await second.intake.restore(second.found)).toBe(2);
+    expect(checked.mock.calls.flat()).toEqual([raws[0], raws[2]]);
     expect([...second.pool.all()].map(({ id }) => id)).toEqual([acknowledged[0], acknowledged[2]]);
     await second.stop();
   });

@@ -9,7 +9,7 @@ import { acknowledgementMessage, acknowledgementsMessage } from '../signedMessag
 import { isPatient, isUnhurried, podLetIn, podPlaced } from '../patience.js';
 import { checkTransaction } from '../ledger/checkTransaction.js';
 import { LedgerError } from '../ledger/ledgerError.js';
-import { idOfParsed, parseTransaction } from '../ledger/transaction.js';
+import { idOfText, parseTransaction } from '../ledger/transaction.js';
 import type { ReadTransaction } from '../ledger/transactionReader.js';
 import type { Acknowledgement } from '../types.js';
 import type { Refusal } from './api/context.js';
@@ -100,8 +100,10 @@ export class Intake {
   /** What an earlier run had acknowledged. Resolves with how many are waiting again. */
   async restore(transactions: string[]): Promise<number> {
     for (const raw of transactions) {
+      // Nearly all are in blocks: to check them again would take most of a start.
+      if (this.chain.isKnown(idOfText(raw))) continue;
       const read = await this.chain.reader.readAsync(raw);
-      if (read instanceof LedgerError || this.chain.isKnown(read.id) || read.transaction.body.validUntil <= this.chain.height) continue;
+      if (read instanceof LedgerError || read.transaction.body.validUntil <= this.chain.height) continue;
       this.pool.add(this.#entry(read, true, Promise.resolve()), true);
     }
     return this.pool.size;
@@ -177,6 +179,5 @@ function refusal(id: string, { code, message, field }: LedgerError): Refusal {
 
 /** Of a transaction that is at fault: its id where it has one, else the hash of what was sent. */
 function idOf(raw: string): string {
-  const parsed = parseTransaction(raw);
-  return parsed instanceof LedgerError ? sha256Hex(raw) : idOfParsed(raw, parsed);
+  return parseTransaction(raw) instanceof LedgerError ? sha256Hex(raw) : idOfText(raw);
 }

@@ -35,6 +35,8 @@ import { forwardSigned } from './forwardSigned.js';
 const HOLD_MS = 9_000;
 /** Why a stream is left although nothing is wrong with it. */
 const ASK_ANEW = 'it is asked for in another way';
+/** Between two tries while no validator answers; each leaves a line in the log. */
+const LONGEST_PAUSE_MS = 1_000;
 
 export interface RelayConfig {
   genesis: Genesis;
@@ -174,12 +176,15 @@ export class Relay {
   async #run(): Promise<void> {
     const sources = new BlockSources(this.#pool);
     let sayPruned = 0;
+    let pauseMs = DEFAULT_TIMING.retryMs;
     while (!this.#stopped.signal.aborted) {
       const endpoint = sources.next(Date.now());
+      const before = this.#chain.height;
       try {
         if (sayPruned >= this.#enough && (await this.#install(this.#chain.height))) return this.hooks.restart();
         this.#aim ??= await this.#heightOfOthers();
         await this.#follow(endpoint);
+        pauseMs = DEFAULT_TIMING.retryMs;
       } catch (error) {
         if (this.#stopped.signal.aborted) return;
         sayPruned = sources.failed(endpoint, this.#chain.height + 1, error);
@@ -187,8 +192,9 @@ export class Relay {
         this.hooks.logger.warn('leaving a validator', { code: (error as { code?: string }).code ?? 'Unverified', endpoint: endpoint.url, height: this.#chain.height, fault: (error as Error).message });
         if (error instanceof TransportError) endpoint.failed(Date.now());
         else endpoint.lied(Date.now());
+        pauseMs = this.#chain.height > before ? DEFAULT_TIMING.retryMs : Math.min(LONGEST_PAUSE_MS, 2 * pauseMs);
       }
-      await sleep(DEFAULT_TIMING.retryMs, undefined, { signal: this.#stopped.signal }).catch(() => undefined);
+      await sleep(pauseMs, undefined, { signal: this.#stopped.signal }).catch(() => undefined);
     }
   }
 
