@@ -19,7 +19,7 @@ import { disputeParts } from './instructed/disputeParts.js';
 import { instructedKind } from './instructed/instructedKind.js';
 import { LatestReceipts } from './instructed/latestReceipts.js';
 import { proposalParts } from './instructed/proposalParts.js';
-import type { Informers } from './informers.js';
+import { workloadKeyOf, type Informers } from './informers.js';
 import type { ChainWriter } from './ledger/chainWriter.js';
 import type { LostNodes } from './node/lostNodes.js';
 import type { DecisionBook } from './ledger/decisionBook.js';
@@ -43,7 +43,7 @@ import { Controller } from './runtime/controller.js';
 import type { EventRecorder } from './runtime/eventRecorder.js';
 import type { Informer } from '../kube/informer.js';
 import type { KubeApi } from '../kube/kubeApi.js';
-import { keyOf, type Pod } from '../kube/kubeObject.js';
+import { keyOf, type KubeObject, type Pod } from '../kube/kubeObject.js';
 import type { Logger } from './runtime/logger.js';
 import type { OperatorMetrics } from './runtime/metrics.js';
 import { PodShow } from './scheduler/podShow.js';
@@ -85,6 +85,8 @@ export interface Parts {
 
 /** A report is read by people: what changes meanwhile is in the same one. */
 const REPORT_AFTER_MS = 1_000;
+/** A Workload's status and report name its pods, and change with each: written every time, they would take most of the API server's time. */
+const SHOWN_AFTER_MS = { each: 50, most: 5_000 };
 /** Each of the scheduler's has one placement under way. Without a limit, busy validators answer too late, and everything is asked twice. */
 const WORKERS = { resource: 4, workload: 8, node: 4, scheduler: 256, enforcement: 8, notices: 16 };
 /** Whoever takes no notices is asked again after seconds, then after minutes. */
@@ -127,6 +129,7 @@ export function createControllers(parts: Parts) {
   const disputes = resource(informers.disputes, instructedKind(disputeParts, { client, latest: receipts }), WORKERS.resource);
   const workloadSources = { client, ...informers, decisions, applied: new AppliedChildren(), now: parts.now };
   const workloads = resource(informers.workloads, workloadKind(workloadSources), WORKERS.workload);
+  const shownAfterMs = (key: string | undefined) => Math.min(SHOWN_AFTER_MS.most, SHOWN_AFTER_MS.each * (informers.workloads.get(key ?? '')?.spec.replicas ?? 0));
   const isEnforced = (name: string) => enforcingCluster(client.policySet(), { name, labels: namespaceLabels(name) ?? {} }) !== null;
   const isOthersHere = (pod: Pod) => isOthers(pod, isEnforced, (uid) => schedulerReconciler.hasOutlived(uid));
   const podsOn = (node: string) => parts.running.onNode(node).flatMap((uid) => parts.running.get(uid) ?? []).filter(isOthersHere);
@@ -146,6 +149,7 @@ export function createControllers(parts: Parts) {
   const scheduler = begin(new Controller(schedulerReconciler, logger, metrics, { workers: WORKERS.scheduler, ...SCHEDULER_BACKOFF }));
 
   const reports = begin(new Controller(new ReportReconciler(api, parts.running, informers.workloads), logger, metrics, { workers: WORKERS.resource }));
+  const report = (pod: Pod) => reports.queue.addAfter(subjectKeyOf(pod), Math.max(REPORT_AFTER_MS, shownAfterMs(workloadKeyOf(pod))));
   const namespaceReconciler = new NamespaceReconciler({ ...parts, namespaces: informers.namespaces });
   const namespaces = begin(new Controller(namespaceReconciler, logger, metrics, { workers: 1 }));
   informers.namespaces.onChange(({ type, object }) => {
@@ -173,7 +177,7 @@ export function createControllers(parts: Parts) {
     },
     cutOff: (namespace) => networkReconciler.cutOff(namespace),
     isKeptOpen: (namespace) => networkReconciler.isKeptOpen(namespace),
-    found: (pod) => reports.queue.addAfter(subjectKeyOf(pod), REPORT_AFTER_MS),
+    found: report,
   });
   const services = begin(new Controller(new ServiceReconciler({ ...parts, ...informers, podsIn: (namespace) => parts.running.inNamespace(namespace) }), logger, metrics, { workers: WORKERS.resource }));
   informers.services.onChange((change) => {
@@ -184,7 +188,8 @@ export function createControllers(parts: Parts) {
 
   return {
     all,
-    reports,
+    /** What is known of a pod has changed: its PolicyReport is written soon. */
+    report,
     networks,
     enforcement,
     services,
@@ -197,6 +202,11 @@ export function createControllers(parts: Parts) {
     disputes,
     receipts,
     workloads,
+    /** A pod or a child has changed: its Workload, if it has one, is looked at soon. */
+    partChanged: (part: KubeObject | undefined): void => {
+      const key = part && workloadKeyOf(part);
+      if (key !== undefined) workloads.controller.queue.addAfter(key, shownAfterMs(key));
+    },
     nodes,
     isOthers: isOthersHere,
     scheduler,

@@ -13,7 +13,7 @@ import { EnforcementWatch } from './enforcement/enforcementWatch.js';
 import { HiddenPodWatch } from './enforcement/hiddenPodWatch.js';
 import { NodeRegions } from './enforcement/nodeRegions.js';
 import { RunningPods } from './enforcement/runningPods.js';
-import { workloadKeyOf, type Informers } from './informers.js';
+import type { Informers } from './informers.js';
 import { ChainClock } from './ledger/chainClock.js';
 import { ChainFeed } from './ledger/chainFeed.js';
 import { ChainWriter } from './ledger/chainWriter.js';
@@ -122,7 +122,7 @@ export class Operator {
       dns,
       now,
     });
-    this.#watch = new EnforcementWatch({ client, running: this.#running, admissions, regions, queues: this.#controllers, now });
+    this.#watch = new EnforcementWatch({ client, running: this.#running, admissions, regions, queues: this.#controllers, report: this.#controllers.report, now });
     this.#feed.onBlock((block) => {
       now();
       validators.block(block);
@@ -170,7 +170,7 @@ export class Operator {
 
   #followCluster(): void {
     const { pods, deployments, jobs, nodes, namespaces, workloads, networkPolicies, othersNetworkPolicies, services, encClusters } = this.#informers;
-    const { scheduler, nodes: nodeController, isOthers } = this.#controllers;
+    const { scheduler, nodes: nodeController, isOthers, partChanged } = this.#controllers;
     // Before all others.
     for (const { metadata, spec } of pods.list()) if (spec.schedulerName === SCHEDULER_NAME && !spec.nodeName) scheduler.queue.add(metadata.uid);
     pods.onChange((change) => {
@@ -180,10 +180,10 @@ export class Operator {
       const matters = change.type !== 'updated' || podMatters(change.old, change.object);
       if (ours && matters) scheduler.queue.add(uid);
       if (matters && (isOthers(change.object) || (change.type === 'updated' && isOthers(change.old)))) nodeController.queue.addAfter(change.object.spec.nodeName!, GATHER_MS);
-      this.#addWorkloadOf(change.object);
+      partChanged(change.object);
       for (const service of services.byIndex(change.object.metadata.namespace)) this.#controllers.services.queue.add(keyOf(service));
     });
-    for (const children of [deployments, jobs]) children.onChange(({ object }: { object: KubeObject }) => this.#addWorkloadOf(object));
+    for (const children of [deployments, jobs]) children.onChange(({ object }: { object: KubeObject }) => partChanged(object));
     nodes.onChange((change) => {
       if (change.type !== 'updated' || !isDeepStrictEqual(wholeReport(change.old), wholeReport(change.object)))
         nodeController.queue.add(change.object.metadata.name);
@@ -223,7 +223,7 @@ export class Operator {
   }
 
   #applied({ operationType, object, details }: ReceiptPredicate): void {
-    const { encClusters, nodes, waiting } = this.#controllers;
+    const { encClusters, nodes, waiting, partChanged } = this.#controllers;
     switch (operationType) {
       case 'node.commit':
         nodes.queue.add(object!.name);
@@ -239,12 +239,12 @@ export class Operator {
         return this.#nodesChanged();
       case 'placement.transition':
         waiting.somethingChanged();
-        return this.#addWorkloadOf(this.#running.get(object?.uid ?? ''));
+        return partChanged(this.#running.get(object?.uid ?? ''));
       case 'placement.request':
         waiting.podPlaced();
         // One that the copy of the cluster does not have yet is not gone: it is looked at when it comes.
         for (const { podUid } of groupOf(details)) if (this.#running.get(podUid)) this.#controllers.scheduler.queue.add(podUid);
-        return this.#addWorkloadOf(this.#running.get(object?.uid ?? ''));
+        return partChanged(this.#running.get(object?.uid ?? ''));
       case 'emergency.end':
         return waiting.somethingChanged();
       case 'workload.remove':
@@ -302,11 +302,6 @@ export class Operator {
   #nodesChanged(): void {
     this.#controllers.waiting.somethingChanged();
     this.#controllers.encClusters.addAll(GATHER_MS);
-  }
-
-  #addWorkloadOf(object: KubeObject | undefined): void {
-    const key = object && workloadKeyOf(object);
-    if (key !== undefined) this.#controllers.workloads.controller.queue.add(key);
   }
 
   /** Pods that went while nobody watched are released. */

@@ -41,6 +41,19 @@ describe('receipts', () => {
     expect(await client.receiptsFor({ kind: 'Pod', namespace: 'shop', name: 'other' })).toEqual([]);
   });
 
+  it('are searched for few objects at a time, as for all pods of a workload: a validator refuses more than 16', async () => {
+    let [underWay, most] = [0, 0];
+    const askAll = async () => {
+      most = Math.max(most, (underWay += 1));
+      await new Promise(setImmediate);
+      underWay -= 1;
+      return { answers: [[]], faults: [] };
+    };
+    const reader = new ReceiptReader({ enough: 1, askAll } as unknown as Validators, {} as KnownSets, network.chain.genesis, DEFAULT_TIMING);
+    expect(await Promise.all(Array.from({ length: 100 }, () => reader.receiptsFor(object, 1)))).toHaveLength(100);
+    expect(most).toBeLessThan(16);
+  });
+
   it.each([
     ['another receipt', (others: unknown[]) => others[0]],
     ['a changed receipt', (others: unknown[]) => ({ ...(others[1] as object), inclusion: { leafIndex: 0, treeSize: 2, path: [] } })],

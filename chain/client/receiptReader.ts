@@ -1,4 +1,5 @@
 // Fetches receipts and verifies each against the known validators before it is returned.
+import { Gate } from '../../api/gate.js';
 import type { ReceiptBundle } from '../../receipts/types.js';
 import { verifyReceipt, type VerifiedReceipt } from '../../receipts/verify/verifyReceipt.js';
 import type { Genesis } from '../types.js';
@@ -20,8 +21,12 @@ interface Found {
 }
 
 const GRACE_MS = 100;
+/** A validator gathers 16 long answers at a time, for all who ask, and refuses more. */
+const SEARCHES_AT_ONCE = 4;
 
 export class ReceiptReader {
+  readonly #searches = new Gate(SEARCHES_AT_ONCE);
+
   constructor(
     private readonly validators: Validators,
     private readonly sets: KnownSets,
@@ -51,7 +56,7 @@ export class ReceiptReader {
       read: (body: unknown) => receiptsAnswer(body, 'answer').receipts.map((receipt) => this.#about(subject, receipt)),
     };
     const enough = this.validators.enough;
-    const { answers, faults } = await this.validators.askAll(question, enough, GRACE_MS);
+    const { answers, faults } = await this.#searches.through(() => this.validators.askAll(question, enough, GRACE_MS));
     if (answers.length < enough) {
       const { message, details } = this.validators.failure(question, faults);
       throw new ChainError('Unreachable', `${answers.length} validators answered, ${enough} are needed: ${message}`, details);

@@ -12,8 +12,8 @@ const pod = (metadata: object = {}, status: object = { phase: 'Running' }, spec:
 function stand(running = new RunningPods()) {
   const looked: string[] = [];
   const queue = { add: (key: string) => void looked.push(key), addAfter: (key: string) => void looked.push(key) };
-  const queues = { enforcement: { queue }, networks: { queue: { add: () => undefined, addAfter: () => undefined } }, reports: { queue: { add: () => undefined } } };
-  return { looked, watch: new EnforcementWatch({ running, queues } as unknown as WatchSources) };
+  const queues = { enforcement: { queue }, networks: { queue: { add: () => undefined, addAfter: () => undefined } } };
+  return { looked, watch: new EnforcementWatch({ running, queues, report: () => undefined } as unknown as WatchSources) };
 }
 
 it.each<[string, Pod, boolean]>([

@@ -11,7 +11,6 @@ import { concernedBy } from './affected.js';
 import { nextEnding } from './exceptionEnds.js';
 import type { NodeRegions } from './nodeRegions.js';
 import type { RunningPods } from './runningPods.js';
-import { subjectKeyOf } from './subjectKey.js';
 
 type Queued = { queue: Pick<WorkQueue, 'add' | 'addAfter'> };
 
@@ -29,7 +28,9 @@ export interface WatchSources {
   running: RunningPods;
   admissions: AdmissionBook;
   regions: NodeRegions;
-  queues: { enforcement: Queued; networks: Queued; reports: Queued };
+  queues: { enforcement: Queued; networks: Queued };
+  /** Has a pod's PolicyReport written anew. */
+  report: (pod: Pod) => void;
   /** What time it is for the validators, ms since the epoch. */
   now: () => number;
 }
@@ -74,7 +75,7 @@ export class EnforcementWatch {
     if (change.type === 'deleted') {
       running.remove(object.metadata.uid);
       running.setJudged(object.metadata.uid, undefined);
-      queues.reports.queue.add(subjectKeyOf(object));
+      this.sources.report(object);
     } else running.put(object);
     if (change.type === 'updated' && !matters(change.old, object)) return;
     // It was judged for this node when it was placed: what its start changes is looked at once.

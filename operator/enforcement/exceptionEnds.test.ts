@@ -3,7 +3,6 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { anException, aPolicySet, NOON } from '../../policy/testing/builders.js';
 import type { PolicySet } from '../../policy/types.js';
 import type { Pod } from '../../kube/kubeObject.js';
-import { silentLogger } from '../testing/silentLogger.js';
 import { EnforcementWatch, type WatchSources } from './enforcementWatch.js';
 import { nextEnding } from './exceptionEnds.js';
 import { RunningPods } from './runningPods.js';
@@ -37,10 +36,9 @@ describe('EnforcementWatch', () => {
     const sources = {
       client: { policySet: () => current },
       running,
-      admissions: { load: () => Promise.resolve(), known: () => undefined },
+      admissions: { known: () => undefined },
       regions: { forget: () => undefined },
-      queues: { enforcement: queue(looked), networks: queue([]), reports: queue([]) },
-      logger: silentLogger(),
+      queues: { enforcement: queue(looked), networks: queue([]) },
       now: () => Date.now(),
     } as unknown as WatchSources;
     const watch = new EnforcementWatch(sources);

@@ -15,9 +15,9 @@ it.each([
   const pod = { metadata: { name: 'a', namespace: 'payments', uid: 'u' }, spec: { nodeName: 'eu-1' } } as Pod;
   const receipt = (type: string, what: string) => block({ operationType: type, code: what, details: { node: 'eu-1' } });
   book.note(receipt('placement.request', 'Placed'));
-  expect(await book.of(pod)).toMatchObject({ node: 'eu-1', height: 7 });
+  expect(await book.of([pod], [], 1)).toMatchObject([{ node: 'eu-1', height: 7 }]);
   book.note(receipt(operationType, code));
-  expect(await book.of(pod)).toBeUndefined();
+  expect(await book.of([pod], [], 1)).toEqual([]);
 });
 
 it('asks once for a receipt that the validators have dropped, and again while none of them answers', async () => {
@@ -25,7 +25,7 @@ it('asks once for a receipt that the validators have dropped, and again while no
   const receiptsFor = vi.fn().mockRejectedValueOnce(new Error('nobody answered')).mockResolvedValue([]);
   const getState = async () => ({ value: { targetNode: 'eu-1', height: 7 }, height: 9_000 });
   const book = new DecisionBook({ getState, receiptsFor } as unknown as ChainClient, silentLogger());
-  for (let passes = 0; passes < 5; passes++) expect(await book.of(pod)).toMatchObject({ node: 'eu-1', receiptId: '' });
+  for (let passes = 0; passes < 5; passes++) expect(await book.of([pod], [], 1)).toMatchObject([{ node: 'eu-1', receiptId: '' }]);
   expect(receiptsFor).toHaveBeenCalledTimes(2);
 });
 
@@ -35,9 +35,18 @@ it('looks for no receipt to tell where a pod was placed, nor for one that is sho
   const book = new DecisionBook({ getState: async () => ({ value: { targetNode: 'eu-1', height: 7 }, height: 9 }), receiptsFor } as unknown as ChainClient, silentLogger());
   const shown = { pod: 'web-0', uid: 'u', node: 'eu-1', height: 7, receiptId: 'r' };
   expect(await book.nodeOf(pod)).toBe('eu-1');
-  expect(await book.of(pod, shown)).toEqual(shown);
+  expect(await book.of([pod], [shown], 1)).toEqual([shown]);
   expect(receiptsFor).not.toHaveBeenCalled();
   const another = { ...pod, metadata: { ...pod.metadata, uid: 'v' } };
-  expect(await book.of(another, { ...shown, uid: 'v', height: 6 })).toMatchObject({ height: 7, receiptId: '' });
+  expect(await book.of([another], [{ ...shown, uid: 'v', height: 6 }], 1)).toMatchObject([{ height: 7, receiptId: '' }]);
   expect(receiptsFor).toHaveBeenCalledTimes(1);
+});
+
+it('tells the newest decisions first, and looks for the receipts of those alone that are shown', async () => {
+  const pods = [3, 9, 5].map((height) => ({ metadata: { name: `web-${height}`, namespace: 'payments', uid: String(height) }, spec: { nodeName: 'eu-1' } }) as Pod);
+  const receiptsFor = vi.fn().mockResolvedValue([]);
+  const getState = async (key: string) => ({ value: { targetNode: 'eu-1', height: Number(key.at(-1)) }, height: 9 });
+  const decisions = await new DecisionBook({ getState, receiptsFor } as unknown as ChainClient, silentLogger()).of(pods, [], 2);
+  expect(decisions.map(({ pod }) => pod)).toEqual(['web-9', 'web-5', 'web-3']);
+  expect(receiptsFor.mock.calls.flat()).toMatchObject([{ name: 'web-9' }, { name: 'web-5' }]);
 });

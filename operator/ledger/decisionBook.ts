@@ -73,14 +73,20 @@ export class DecisionBook {
     return (await this.#placement(pod))?.node;
   }
 
-  /** With its receipt, for people to see. To find that, the history of the pod's name is read and verified, so it is taken from what was `shown` of the same decision. */
-  async of(pod: Pod, shown?: WorkloadDecision): Promise<WorkloadDecision | undefined> {
-    const { name, namespace, uid } = pod.metadata;
-    const placed = await this.#placement(pod);
-    if (!placed) return undefined;
-    const { node, height } = placed;
-    placed.receiptId ??= (shown?.height === height && shown.receiptId) || (await this.#receipt(namespace, name, height));
-    return { pod: name, uid, node, height, receiptId: placed.receiptId ?? '' };
+  /**
+   * Of those of the pods that have one, newest first, for people to see; the first `withReceipts` with their receipts. To find one, the history of the pod's name is read
+   * and verified, so it is taken from what was `shown` of the same decision.
+   */
+  async of(pods: readonly Pod[], shown: readonly WorkloadDecision[], withReceipts: number): Promise<WorkloadDecision[]> {
+    const found = await Promise.all(pods.map(async (pod) => ({ pod, placed: await this.#placement(pod) })));
+    const newestFirst = found.flatMap(({ pod, placed }) => (placed ? [{ pod, placed }] : [])).toSorted((a, b) => b.placed.height - a.placed.height);
+    const decisions = newestFirst.map(async ({ pod, placed }, index): Promise<WorkloadDecision> => {
+      const { name, namespace, uid } = pod.metadata;
+      const { node, height } = placed;
+      if (index < withReceipts) placed.receiptId ??= shown.find((one) => one.uid === uid && one.height === height)?.receiptId || (await this.#receipt(namespace, name, height));
+      return { pod: name, uid, node, height, receiptId: placed.receiptId ?? '' };
+    });
+    return Promise.all(decisions);
   }
 
   /** A pod that is not bound yet has one only when it came with a block. */

@@ -1,4 +1,5 @@
 // Finds pods that the ledger still counts but the cluster no longer has: deleted while no operator ran, or never stored after their admission.
+import { Gate } from '../../api/gate.js';
 import type { AdmissionFacts } from '../../policy/types.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
 import { isKubeError } from '../../kube/kubeError.js';
@@ -6,6 +7,8 @@ import { RESOURCES, type Pod } from '../../kube/kubeObject.js';
 
 /** A pod that was just admitted may not be stored yet. */
 const GRACE_MS = 60_000;
+/** Of thousands that may have gone with their namespace: bindings would wait behind them. */
+const ASKED_AT_ONCE = 8;
 
 export interface SweepInput {
   admissions: Iterable<AdmissionFacts>;
@@ -34,6 +37,7 @@ export async function confirmedGone(api: Pick<KubeApi, 'get'>, pods: readonly Ad
       ({ metadata }) => metadata.uid !== uid,
       (error: unknown) => isKubeError(error, 'NotFound'),
     );
-  const answers = await Promise.all(pods.map(isGone));
+  const gate = new Gate(ASKED_AT_ONCE);
+  const answers = await Promise.all(pods.map((pod) => gate.through(() => isGone(pod))));
   return pods.filter((_, index) => answers[index]).map(({ uid }) => uid);
 }

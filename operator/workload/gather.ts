@@ -12,6 +12,9 @@ import { isOwnedBy } from './child.js';
 import { dataOf } from './podTemplate.js';
 import { previewVerdict } from './previewVerdict.js';
 
+/** That a status shows. */
+export const MAX_DECISIONS = 100;
+
 export interface SeenWorkload {
   object: Workload;
   registration: WorkloadRegistration;
@@ -24,6 +27,7 @@ export interface SeenWorkload {
   /** The child is as it was when it was last applied for this generation. */
   childIsApplied: boolean;
   pods: Pod[];
+  /** Newest first. */
   decisions: WorkloadDecision[];
   /** What policy says of such a pod at this moment; null in a namespace that is not enforced. */
   preview: Verdict | null;
@@ -87,7 +91,6 @@ export async function gather(
   const child = object.spec.kind === 'Deployment' ? deployments.get(key) : jobs.get(key);
   const set = client.policySet();
   const own = pods.byIndex(key);
-  const shown = new Map((object.status?.decisions ?? []).map((decision) => [decision.uid, decision]));
   return {
     object,
     registration: registrationOf(object),
@@ -98,7 +101,7 @@ export async function gather(
     childIsOurs: child !== undefined && isOwnedBy(child, object),
     childIsApplied: child !== undefined && applied.has(object, child),
     pods: own,
-    decisions: (await Promise.all(own.map((pod) => decisions.of(pod, shown.get(pod.metadata.uid))))).filter((decision) => decision !== undefined),
+    decisions: await decisions.of(own, object.status?.decisions ?? [], MAX_DECISIONS),
     preview: previewVerdict(set, object, namespaces.get(namespace)?.metadata.labels ?? {}, now()),
   };
 }

@@ -7,9 +7,8 @@ import { registrationConditions } from '../reconcile/registration.js';
 import type { StatusPart } from '../reconcile/resourceReconciler.js';
 import type { Pod } from '../../kube/kubeObject.js';
 import { NOT_ENFORCED, waitsFor } from './decide.js';
-import type { SeenWorkload } from './gather.js';
+import { MAX_DECISIONS, type SeenWorkload } from './gather.js';
 
-const MAX_DECISIONS = 100;
 const MAX_MESSAGE = 4_096;
 const condition = ({ status }: Pod, type: string) => status?.conditions?.find((one) => one.type === type);
 const isReady = (pod: Pod) => condition(pod, 'Ready')?.status === 'True';
@@ -61,7 +60,7 @@ export function status(seen: SeenWorkload): StatusPart<Workload> {
     selector: `${LABELS.workload}=${object.metadata.name}`,
     readyReplicas,
     nodes: [...new Set(decisions.map(({ node }) => node))].toSorted().slice(0, MAX_DECISIONS),
-    decisions: decisions.toSorted((a, b) => b.height - a.height).slice(0, MAX_DECISIONS),
+    decisions: decisions.slice(0, MAX_DECISIONS),
     conditions: [object.metadata.deletionTimestamp === undefined ? accepted! : leaving(), readiness(seen, readyReplicas)],
   };
 }
