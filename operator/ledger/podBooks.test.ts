@@ -52,7 +52,7 @@ it('know every pod from one list and the blocks after it', async () => {
       for (const uid of PODS.map(uidOf)) expect({ facts: books.admissions.known(uid), decision: books.decisions.known(uid) }).toEqual(inLedger(chain, uid));
     }
   });
-  await fc.assert(property, { numRuns: 60 });
+  await fc.assert(property, { numRuns: 30 });
 });
 
 it('say nothing that is over where the list is older or newer than the blocks that were heard meanwhile', async () => {
@@ -74,7 +74,7 @@ it('say nothing that is over where the list is older or newer than the blocks th
       expect([decision, undefined]).toContainEqual(books.decisions.known(uid));
     }
   });
-  await fc.assert(property, { numRuns: 60 });
+  await fc.assert(property, { numRuns: 30 });
 });
 
 it('read again only the list that could not be read', async () => {

@@ -18,7 +18,7 @@ it.each([
   const sources = {
     client: { getState: async () => ({ value: undefined }), policySet: () => aPolicySet({ agreements: [anAgreement('payments')] }) },
     namespaces: { get: () => ({ metadata: { labels: { [LABELS.enforced]: 'true' } } }) },
-    deployments: none, jobs: none, pods: none, applied: new AppliedChildren(), now: () => Date.parse(time),
+    deployments: none, jobs: none, pods: none, decisions: { of: () => [] }, applied: new AppliedChildren(), now: () => Date.parse(time),
   } as unknown as WorkloadSources;
   expect((await gather(sources, object, () => undefined)).preview).toMatchObject({ decision });
 });
