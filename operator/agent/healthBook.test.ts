@@ -90,6 +90,17 @@ describe('HealthBook', () => {
     expect([book.of('a', 720_000), book.of('b', 720_000)]).toEqual(['alive', 'gone']);
   });
 
+  it('takes no node for gone whose renewal met an API server that was starting again, and none for back that was gone', () => {
+    const book = new HealthBook();
+    const look = (at: number, late: string) => book.leases([...['a', 'b', 'c', 'd', 'e', 'f'].map((name) => [name, `${at}`] as const), ['late', late], ['dead', 'first']], at);
+    for (let at = 0; at <= 20_000; at += 4_000) look(at, `${Math.min(at, 12_000)}`);
+    book.unread();
+    for (let at = 28_000; at <= 44_000; at += 4_000) {
+      look(at, '12000');
+      expect([book.of('late', at), book.of('dead', at)]).toEqual([at - 28_000 > 15_000 ? 'gone' : 'alive', 'gone']);
+    }
+  });
+
   it('takes no node for gone while the cluster can write no lease, nor just after', () => {
     const book = new HealthBook();
     const names = ['a', 'b', 'c'];

@@ -19,6 +19,8 @@ interface Lease {
   /** When its renewal was seen. */
   at: number;
   renewTime: string;
+  /** It was too late, and stays so whatever becomes of the others. */
+  isOver?: true;
 }
 
 export class HealthBook {
@@ -29,9 +31,8 @@ export class HealthBook {
   readonly #leases = new Map<string, Lease>();
   /** When a renewal of any was seen last. */
   #renewed = 0;
-  /** As of the last look at the leases; what was not looked at is not held against a node. */
-  #leasesAsOf = 0;
-  #leaseLimit = LEASE_STALE_MS;
+  /** The API server did not answer since the last look at the leases. */
+  #wasAway = false;
   /** The age of three quarters of the leases at the last looks: when most have been renewed after a delay, the others are still waiting. */
   #lateness: { at: number; ms: number }[] = [];
 
@@ -42,6 +43,11 @@ export class HealthBook {
     this.#answered.set(name, now);
   }
 
+  /** The leases could not be read. Kubelets may not have got to theirs either, and try again only after some seconds: each has its time again at the next look. */
+  unread(): void {
+    this.#wasAway = true;
+  }
+
   /** All leases there are, by name with their renewal times, as they were at `now`. By change, not by its clock: the node's may be another one. */
   leases(renewals: Iterable<readonly [name: string, renewTime: string]>, now: number): void {
     const there = new Map(renewals);
@@ -49,14 +55,25 @@ export class HealthBook {
     // While none is renewed it is the cluster that cannot write them, as without etcd's quorum, and the pods of all nodes would be removed. Each has its time again then.
     const wasStill = now - this.#renewed > LEASE_STALE_MS;
     if (renewed.length > 0) this.#renewed = now;
-    if (renewed.length > 0 && wasStill) for (const lease of this.#leases.values()) lease.at = now;
+    if (this.#wasAway || (renewed.length > 0 && wasStill)) this.#beginAnew(now);
     for (const [name, renewTime] of renewed) this.#leases.set(name, { at: now, renewTime });
     for (const [name, { at }] of this.#leases) if (!there.has(name) && now - at > FORGOTTEN_MS) this.#leases.delete(name);
-    this.#leasesAsOf = now;
+    const patienceMs = this.#patience(now);
+    if (wasStill && renewed.length === 0) return;
+    for (const lease of this.#leases.values()) if (now - lease.at > patienceMs) lease.isOver = true;
+  }
+
+  #beginAnew(now: number): void {
+    this.#wasAway = false;
+    for (const lease of this.#leases.values()) if (!lease.isOver) lease.at = now;
+  }
+
+  /** How late a renewal may be, by how late those of others were lately. */
+  #patience(now: number): number {
     const ages = [...this.#leases.values()].map(({ at }) => now - at).sort((a, b) => a - b);
     this.#lateness = [...this.#lateness.filter(({ at }) => now - at < LEASE_STALE_MS), { at: now, ms: ages[Math.floor((ages.length - 1) * 0.75)] ?? 0 }];
     const most = Math.max(...this.#lateness.map(({ ms }) => ms));
-    this.#leaseLimit = wasStill && renewed.length === 0 ? Infinity : Math.min(LEASE_OVER_MS, Math.max(LEASE_STALE_MS, LATER_THAN_MOST * most));
+    return Math.min(LEASE_OVER_MS, Math.max(LEASE_STALE_MS, LATER_THAN_MOST * most));
   }
 
   /** Where none of several answers, it is the agent that reaches none: the pods of all nodes would be removed. Each has its time again when some answer. */
@@ -70,6 +87,7 @@ export class HealthBook {
     if (answered !== undefined) return now - answered <= UNANSWERED_MS ? 'alive' : this.#isMissed(answered, now) ? 'gone' : 'unknown';
     const lease = this.#leases.get(name);
     if (!lease) return 'unknown';
-    return this.#leasesAsOf - lease.at > this.#leaseLimit ? 'gone' : 'alive';
+    // As of the last look at the leases: what was not looked at is not held against a node.
+    return lease.isOver ? 'gone' : 'alive';
   }
 }

@@ -44,3 +44,19 @@ it.each<[string, () => Promise<unknown>, number[]]>([
   heartbeats.stop();
   expect(sent).toEqual(expected);
 });
+
+it('gives up no node whose lease is late after the API server was away', async () => {
+  const began = Date.now();
+  const lease = (name: string, at: number) => ({ metadata: { name }, spec: { renewTime: String(at) } });
+  const get = () => {
+    const at = Date.now() - began;
+    if (at > 10_000 && at < 18_000) return Promise.reject(new Error('away'));
+    return Promise.resolve({ items: [...['a', 'b', 'c'].map((name) => lease(name, at)), lease('late', at < 26_000 ? 0 : at)] });
+  };
+  const send = vi.fn((_type: string) => Promise.resolve({ outcome: 'applied' }));
+  const heartbeats = new Heartbeats({ api: { get }, chain: { send }, logger: silentLogger(), places: [], committed: () => ['a', 'b', 'c', 'late'] } as unknown as HeartbeatSources);
+  heartbeats.start();
+  await vi.advanceTimersByTimeAsync(40_000);
+  heartbeats.stop();
+  expect(new Set(send.mock.calls.map(([type]) => type))).toEqual(new Set(['node.beat']));
+});

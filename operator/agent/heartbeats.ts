@@ -77,7 +77,10 @@ export class Heartbeats {
     for (const { name, healthUrl } of places) if (healthUrl !== undefined) byLease.delete(name);
     if (byLease.size === 0) return;
     const asked = performance.now();
-    const { items } = await this.sources.api.get<KubeList<Lease>>(LEASES, { resourceVersion: 0 });
+    const { items } = await this.sources.api.get<KubeList<Lease>>(LEASES, { resourceVersion: 0 }).catch((error: unknown) => {
+      this.#book.unread();
+      throw error;
+    });
     const renewals = items.filter(({ metadata }) => byLease.has(metadata.name)).map(({ metadata, spec }) => [metadata.name, spec?.renewTime ?? ''] as const);
     this.#book.leases(renewals, asked);
   }
