@@ -104,7 +104,7 @@ resolver:
 operator:
   # One leads by a Lease, the others wait. The ceremony gives each its own account, so more than this needs a new account.
   replicas: 2
-  # How long the others wait when they cannot tell whether the leader's process is gone, as when its node is.
+  # How long the others wait when they cannot tell whether the leader's process is gone, as when its node is. Three times as long for a minute after the leader was slow to renew.
   leaseSeconds: 5
   storage:
     size: 64Mi

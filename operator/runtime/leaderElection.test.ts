@@ -221,7 +221,7 @@ describe('LeaderElection', () => {
     await new Promise((resolve) => setTimeout(resolve, 20));
     expect(lost).not.toHaveBeenCalled();
     now = 20_001;
-    await vi.waitFor(() => expect(lost).toHaveBeenCalledWith('the lease could not be renewed for 10000 ms'));
+    await vi.waitFor(() => expect(lost).toHaveBeenCalledWith('the lease could not be renewed for 20001 ms'));
   });
 
   it('loses it in time when the API server takes the question and never answers', async () => {
@@ -231,7 +231,45 @@ describe('LeaderElection', () => {
     const one = new LeaderElection(api, { ...options, renewDeadlineMs: 50 }, silentLogger());
     await one.acquire(lost);
     api.replace = () => new Promise(() => undefined);
-    await vi.waitFor(() => expect(lost).toHaveBeenCalledWith('the lease could not be renewed for 50 ms'));
+    await vi.waitFor(() => expect(lost).toHaveBeenCalledWith(expect.stringContaining('the lease could not be renewed')));
+  });
+
+  describe('whose renewal was slow', () => {
+    beforeEach(() => void vi.useFakeTimers());
+    afterEach(() => void vi.useRealTimers());
+
+    async function strained() {
+      const server = new LeaseServer();
+      const [api, lost] = [server.api(), vi.fn()];
+      const write = api.replace.bind(api);
+      const delay = { answerMs: 1_000 };
+      api.replace = <T>(path: string, body: unknown) => write<T>(path, body).then((written) => new Promise<T>((resolve) => setTimeout(resolve, delay.answerMs, written)));
+      await new LeaderElection(api, { ...options, durationMs: 5_000, renewDeadlineMs: 4_500, renewMs: 1_500, retryMs: 250 }, silentLogger(), () => Date.now()).acquire(lost);
+      await vi.advanceTimersByTimeAsync(3_000);
+      delay.answerMs = 0;
+      await vi.advanceTimersByTimeAsync(2_000);
+      return { server, lost, delay, seconds: () => server.lease?.spec.leaseDurationSeconds };
+    }
+
+    it('asks for a longer lease for a minute, and holds it as long', async () => {
+      const { server, lost, seconds } = await strained();
+      expect(seconds()).toBe(15);
+      server.away = true;
+      await vi.advanceTimersByTimeAsync(10_000);
+      server.away = false;
+      await vi.advanceTimersByTimeAsync(65_000);
+      expect([seconds(), lost.mock.calls]).toEqual([5, []]);
+    });
+
+    it('gives up before the shorter lease is over that it wrote again, also where it heard no answer', async () => {
+      const { lost, delay, seconds } = await strained();
+      await vi.advanceTimersByTimeAsync(56_600);
+      delay.answerMs = 100_000;
+      while (seconds() === 15) await vi.advanceTimersByTimeAsync(100);
+      expect(lost).not.toHaveBeenCalled();
+      await vi.advanceTimersByTimeAsync(4_800);
+      expect(lost).toHaveBeenCalled();
+    });
   });
 
   it('keeps it when somebody deleted it, or an answer to its own renewal was lost', async () => {

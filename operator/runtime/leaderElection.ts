@@ -1,5 +1,5 @@
 // One leader at a time by a Lease, as client-go does it: a lease counts as over when its record has not changed for its duration on our own clock,
-// or, sooner, when its holder's process is gone.
+// or, sooner, when its holder's process is gone. A leader that is slow to renew it asks for a longer one.
 import { describeError } from '../../kube/describeError.js';
 import type { HolderState, HolderWatch } from './holderWatch.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
@@ -13,6 +13,9 @@ export interface Lease extends KubeObject {
 
 /** On a lease: host:port where its holder listens for as long as it lives. */
 export const HOLDER_ADDRESS = 'enc.metanode.io/holder-address';
+
+/** After a try that was late or failed, so long the lease is written for so many times its duration: a busy leader that lost it would leave the next one busier still. */
+const STRAINED = { forMs: 60_000, times: 3 };
 
 export interface LeaseOptions {
   namespace: string;
@@ -69,6 +72,9 @@ export class LeaderElection {
   /** A connection to the holder's process is open. */
   #holderAnswers = false;
   #restsOnHolder = false;
+  #strainedUntil = -Infinity;
+  /** Until when nobody else takes the lease, by what was written into it. */
+  #heldUntil = 0;
   #stopped = false;
   #wake: (() => void) | undefined;
   #leading: Promise<void> | undefined;
@@ -84,12 +90,8 @@ export class LeaderElection {
   /** Resolves when this process leads, or after release(); `onLost` is called once if it later cannot renew in time. Rejects never: it tries for ever. */
   async acquire(onLost: (why: string) => void): Promise<void> {
     this.#stopped = false;
-    let began = this.now();
-    while (!this.#stopped && !(await this.#triedWithin(this.options.renewDeadlineMs))) {
-      await this.#standBy();
-      began = this.now();
-    }
-    if (!this.#stopped) this.#leading = this.#keep(onLost, began);
+    while (!this.#stopped && !(await this.#triedUntil(Infinity, this.now()))) await this.#standBy();
+    if (!this.#stopped) this.#leading = this.#keep(onLost);
   }
 
   /** Ms within which those that stand by see a lease that was given back. */
@@ -121,20 +123,18 @@ export class LeaderElection {
     return RESOURCES.Lease.path(this.options.name, this.options.namespace);
   }
 
-  /** `renewedAt`: before it was asked for, and so before others can have seen it. */
-  async #keep(onLost: (why: string) => void, renewedAt: number): Promise<void> {
+  async #keep(onLost: (why: string) => void): Promise<void> {
     const { retryMs, renewMs } = this.options;
-    let pauseMs = renewMs;
+    let [pauseMs, renewedAt] = [renewMs, this.now()];
     while (!this.#stopped) {
+      const due = this.now() + pauseMs;
       await this.#pause(pauseMs);
       if (this.#stopped) return;
-      const began = this.now();
-      const renewed = await this.#triedWithin(this.options.renewDeadlineMs - (began - renewedAt));
+      const renewed = await this.#triedUntil(this.#heldUntil, due);
       pauseMs = renewed ? renewMs : retryMs;
-      if (renewed) renewedAt = began;
+      if (renewed) renewedAt = this.now();
       else if (this.#observed.lease && !this.#mine) return onLost(`${this.#observed.lease.spec.holderIdentity} holds the lease`);
-      else if (this.now() - renewedAt >= this.options.renewDeadlineMs)
-        return onLost(`the lease could not be renewed for ${this.options.renewDeadlineMs} ms`);
+      else if (this.now() >= this.#heldUntil) return onLost(`the lease could not be renewed for ${Math.round(this.now() - renewedAt)} ms`);
     }
   }
 
@@ -181,27 +181,42 @@ export class LeaderElection {
     if (this.#restsOnHolder) this.#wake?.();
   }
 
-  /** No answer is none: a request may hang for longer than others wait before they take the lease. */
-  async #triedWithin(ms: number): Promise<boolean> {
-    const tooLate = this.#pause(ms).then(() => false);
-    const tried = await Promise.race([this.#tried(), tooLate]);
+  /** No answer by `latest` is none: a request may hang for longer than others wait before they take the lease. `due`: when the try should have begun. */
+  async #triedUntil(latest: number, due: number): Promise<boolean> {
+    const { durationMs, renewDeadlineMs, renewMs } = this.options;
+    const noteIfLate = () => this.now() - due > renewMs / 2 && this.#strain();
+    noteIfLate();
+    const times = this.now() < this.#strainedUntil ? STRAINED.times : 1;
+    // From before it is asked for, and so before others can have seen it. A shorter one counts at once: it may be written though no answer comes.
+    const asked = this.now() + times * renewDeadlineMs;
+    this.#heldUntil = Math.min(latest, asked);
+    const tooLate = this.#pause(this.#heldUntil - this.now()).then(() => false);
+    const tried = await Promise.race([this.#tried(times * durationMs), tooLate]);
     this.#wake?.();
+    noteIfLate();
+    if (tried) this.#heldUntil = asked;
     return tried;
   }
 
+  #strain(): void {
+    this.#strainedUntil = this.now() + STRAINED.forMs;
+  }
+
   /** True when the lease is ours now. */
-  async #tried(): Promise<boolean> {
+  async #tried(durationMs: number): Promise<boolean> {
     try {
       const step = await this.#decide();
       if (step === 'wait') return false;
-      const wanted = nextLease(this.#observed.lease, this.options, microTime());
+      const wanted = nextLease(this.#observed.lease, { ...this.options, durationMs }, microTime());
       const written = step === 'create' ? await this.api.create<Lease>(this.#collection, wanted) : await this.api.replace<Lease>(this.#path, wanted);
       this.#observed = { lease: written, changedAt: this.now() };
       return true;
     } catch (error) {
       const { code, message } = describeError(error);
       if (isKubeError(error, 'Conflict', 'NotFound')) await this.#observe().catch(() => undefined);
-      if (!isKubeError(error, 'Conflict', 'AlreadyExists')) this.logger.warn(`lease ${this.options.name}: ${message}`, { code });
+      if (isKubeError(error, 'Conflict', 'AlreadyExists')) return false;
+      this.logger.warn(`lease ${this.options.name}: ${message}`, { code });
+      this.#strain();
       return false;
     }
   }
