@@ -1,9 +1,11 @@
 // Bounded load on all ways in: pods through admission to a node, flow decisions by the traffic light, and submissions to the chain; remembers everything that was acknowledged.
 import { setTimeout as sleep } from 'node:timers/promises';
+import { Gate } from '../../api/gate.js';
 import { createChainClient } from '../../chain/client/chainClient.js';
 import { loadKeyFile } from '../../chain/client/keyFile.js';
 import type { ChainClient } from '../../chain/client/types.js';
 import { KubeError } from '../../kube/kubeError.js';
+import { waitFor } from '../stack/waitFor.js';
 import type { Bed } from './bed.js';
 import type { BoundPod, Claims } from './checker/claims.js';
 
@@ -28,10 +30,10 @@ interface PodObject {
   spec: { nodeName?: string };
 }
 
-const pod = (name: string, nodeName?: string) => ({
+const pod = (name: string, nodeName?: string, faults = 'load') => ({
   apiVersion: 'v1',
   kind: 'Pod',
-  metadata: { name, namespace: NAMESPACE, labels: { faults: 'load', 'enc.metanode.io/data-classification': 'Internal', 'enc.metanode.io/data-region': 'EU' } },
+  metadata: { name, namespace: NAMESPACE, labels: { faults, 'enc.metanode.io/data-classification': 'Internal', 'enc.metanode.io/data-region': 'EU' } },
   spec: {
     automountServiceAccountToken: false,
     containers: [{ name: 'main', image: 'enc.local/demo:1', resources: { requests: { cpu: '1m', memory: '1Mi' } } }],
@@ -65,6 +67,19 @@ export class Load {
     this.#stop.abort();
     await Promise.all(this.#loops);
     await this.#client.stop();
+  }
+
+  /** Pods that stay; resolves when all of them run. */
+  async makeStaying(pods: number): Promise<void> {
+    const gate = new Gate(8);
+    const create = async (name: string) => this.#admitted.set((await this.bed.api.create<PodObject>(PODS, pod(name, undefined, 'staying'))).metadata.uid, name);
+    await Promise.all(Array.from({ length: pods }, (_, index) => gate.through(() => create(`staying-${index}`))));
+    await waitFor(`${pods} pods to run`, async () => (await this.staying()) === pods, { timeoutMs: 120_000, everyMs: 1_000 });
+  }
+
+  /** How many of those run. */
+  async staying(): Promise<number> {
+    return (await this.bed.api.get<{ items: PodObject[] }>(PODS, { labelSelector: 'faults=staying', fieldSelector: 'status.phase=Running' })).items.length;
   }
 
   /** Those that were not seen bound yet when it was stopped. */

@@ -24,6 +24,7 @@ function rows(run: Run, { lost, heights }: Checked): Row[] {
     row('longest without a block, at most f faulty', 'ms', run.longestPauseMs),
     row('answers refused', 'answers', refused),
     row('acknowledged verdicts or receipts lost', 'receipts', lost, 0),
+    row('running pods removed', 'pods', run.removedPods, 0),
     row('blocks checked', 'blocks', heights),
     row('leader killed to next block, median', 'ms', median(recovery.leaderMs), AIM.leaderMs),
     row('leader killed to next block, worst', 'ms', Math.max(...recovery.leaderMs), AIM.leaderMs),
@@ -57,6 +58,7 @@ export function report(run: Run, checked: Checked): boolean {
   const lostAnswers = run.recovery.webhooks.some(({ lost }) => lost > 0);
   for (const wrong of run.wrong) console.log(`FAIL answered the other way than the policies have it: ${wrong}`);
   if (lostAnswers) console.log('FAIL answers were lost that no killed replica held');
+  if (run.removedPods > 0) console.log(`FAIL ${run.removedPods} pods were removed, though no node had failed`);
   writeResults('faults', 1, rows(run, checked));
-  return checked.findings.every(({ holds }) => holds) && run.wrong.length === 0 && !lostAnswers;
+  return checked.findings.every(({ holds }) => holds) && run.wrong.length === 0 && !lostAnswers && run.removedPods === 0;
 }

@@ -15,6 +15,8 @@ import { leaderKilled, operatorKilled, partitionHealed, quorumBack, webhookKille
 const TIMES = { leader: 5, quorum: 3, operator: 3, webhook: 2 };
 /** The worst: each ends just after one of TCP's retransmissions, which come at 0.2 · (2ⁿ − 1) s. */
 const PARTITIONS_MS = [1_700, 3_500, 7_000, 14_000];
+/** That run through all faults, none of which is a node's; the two nodes in the EU have room for 220. */
+const STAYING_PODS = 150;
 
 interface Injected {
   kind: string;
@@ -35,6 +37,8 @@ export interface Run {
   seconds: number;
   answers: Record<string, Answers>;
   wrong: string[];
+  /** Of the pods that were to stay. */
+  removedPods: number;
   recovery: { leaderMs: number[]; quorumMs: number[]; partitionMs: number[]; operatorMs: number[]; webhooks: WebhookKill[] };
   ownEnds: string[];
   claims: Claims;
@@ -113,6 +117,8 @@ export async function run(bed: Bed, options: RunOptions): Promise<Run> {
   const load = new Load(bed);
   const random = new Random(seed);
   const context: FaultContext = { bed, watch, load, random: (below) => random.below(below), damaged: new Set() };
+  await load.makeStaying(STAYING_PODS);
+  log(`${STAYING_PODS} pods run, and are to stay`);
   watch.start();
   await load.start();
   const from = performance.now();
@@ -131,8 +137,9 @@ export async function run(bed: Bed, options: RunOptions): Promise<Run> {
   await load.stop();
   await bed.ready();
   await watch.stop();
+  const removedPods = STAYING_PODS - (await load.staying());
   return {
-    firstBlockMs, readyMs, idle, injected, skipped, longestPauseMs, blocks: watch.height - first, seconds, answers: load.answers, wrong: load.wrong, recovery,
+    firstBlockMs, readyMs, idle, injected, skipped, longestPauseMs, blocks: watch.height - first, seconds, answers: load.answers, wrong: load.wrong, removedPods, recovery,
     ownEnds: bed.keeper.ownEnds.map(({ program, how }) => `${program} (${how})`), claims: load.claims, damaged: [...context.damaged],
   };
 }
