@@ -28,16 +28,14 @@ describe('state', () => {
     await expect(client.getState('a', { minHeight: 99, timeoutMs: 150 })).rejects.toThrow(code('Timeout', /height 3, 99 is needed/));
   });
 
-  it('is listed in pages, in order', async () => {
-    network.chain.commit({ 'node/a': 1, 'node/b': 2, 'node/c': 3, 'node/d': 4, 'node/e': 5, 'nodf/x': 6 });
+  it('is listed in pages, in order, and in no more of them for validators that answer short ones', async () => {
+    const nodes = Array.from({ length: 600 }, (_, index) => ({ key: `node/${String(index).padStart(3, '0')}`, value: index }));
+    network.chain.commit({ ...Object.fromEntries(nodes.map(({ key, value }) => [key, value])), 'nodf/x': 6 });
     const client = await network.startedClient();
-    expect((await client.listState('node/')).map(({ key, value }) => [key, value])).toEqual([
-      ['node/a', 1],
-      ['node/b', 2],
-      ['node/c', 3],
-      ['node/d', 4],
-      ['node/e', 5],
-    ]);
+    for (const liar of network.validators.slice(0, 2))
+      liar.tamper = (answer, where) => (where === '/v1/state-list' ? { ...(answer as object), entries: (answer as { entries: object[] }).entries.slice(0, 1), more: true } : answer);
+    expect(await client.listState('node/')).toEqual(nodes);
+    expect(new Set(network.validators.flatMap(({ requests }) => requests.filter((request) => request.includes('/v1/state-list')))).size).toBe(3);
   });
 
   it('is asked of the next validator for only a few of many reads at a time, and of all in the end', async () => {

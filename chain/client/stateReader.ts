@@ -14,9 +14,17 @@ export interface ReadOptions {
 
 /** Entries that a validator proves in well under `hedgeMs`: a page that takes longer is asked of the others too. */
 const PAGE = 250;
+/** Characters of its values, from which on a page may end sooner. */
+const LARGE_PAGE = 1024 * 1024;
 
 /** By key, as of the latest block that proved it. */
 type Found = Map<string, { value: string; height: number }>;
+
+/** Every page counts as far as the shortest: one validator could have a list take as many as it has entries. */
+function mustBeFull({ entries, more }: StateListAnswer): void {
+  if (more && entries.length < PAGE && entries.reduce((sum, { value }) => sum + value.length, 0) < LARGE_PAGE)
+    throw unverified(`a page of ${entries.length} entries was answered where there are more, and ${PAGE} were asked for`);
+}
 
 export class VerifyingStateReader {
   constructor(
@@ -76,6 +84,7 @@ export class VerifyingStateReader {
   #readPage(page: StateListAnswer, { prefix, after, floor }: { prefix: string; after: string | undefined; floor: number }, found: Found): string | undefined {
     this.#mustProve(page, floor);
     const { height, stateRoot } = page.header;
+    mustBeFull(page);
     let previous = after ?? '';
     for (const { key, value, proof } of page.entries) {
       if (!key.startsWith(prefix) || (key <= previous && previous !== ''))

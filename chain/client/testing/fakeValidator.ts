@@ -99,7 +99,7 @@ export class FakeValidator {
     if (pathname === '/v1/transactions') return this.#take((JSON.parse(body) as { transactions: string[] }).transactions);
     if (pathname === '/v1/status') return { chainId: this.chain.genesis.chainId, height: this.#height };
     if (pathname === '/v1/state') return this.#state(query('key'));
-    if (pathname === '/v1/state-list') return this.#list(query('prefix'), query('after'), Math.min(2, Number(query('limit'))));
+    if (pathname === '/v1/state-list') return this.#list(query('prefix'), query('after'), Number(query('limit')));
     if (pathname === '/v1/headers') return this.#headers(Number(query('from')), Number(query('limit') || 500));
     if (pathname === '/v1/log/frontier') return this.#frontier(Number(query('size')));
     if (pathname === '/v1/validators/steps') return { steps: this.steps };
