@@ -46,6 +46,25 @@ it('is stopped again without keeping others from hearing of the cluster', async 
   expect(heard).toHaveBeenCalledTimes(1);
 });
 
+it('places pods that wait first when it takes over: the ledger is asked about each of the others of which it has listed no decision', async () => {
+  const client = new MemoryChain(new TestChain());
+  const podOf = (name: string, node: object) => ({ metadata: { name, namespace: 'payments', uid: name, resourceVersion: '1' }, spec: { schedulerName: 'enc-scheduler', ...node } });
+  const pods = [...Array.from({ length: 2_000 }, (_, index) => podOf(`old-${index}`, { nodeName: 'eu-1' })), podOf('new', {})];
+  const api = { ...clusterOf({}), get: (path: string) => Promise.resolve({ items: path === RESOURCES.Pod.collection ? pods : [], metadata: { resourceVersion: '1' } }) } as unknown as KubeApi;
+  const [logger, metrics] = [silentLogger(), createMetrics()];
+  const informers = createInformers(api, logger, metrics);
+  await informers.pods.start();
+  const operator = new Operator({ api, client, genesis: client.ledger.genesis, logger, metrics, informers, books: new PodBooks(client, logger), identity: 'one' });
+  const getState = vi.spyOn(client, 'getState');
+  await operator.start();
+  const when = (pod: string) => getState.mock.calls.findIndex(([key]) => key.endsWith(`/${pod}`));
+  await vi.waitFor(() => expect(when('old-1999')).toBeGreaterThan(0), 5_000);
+  expect(when('new')).toBeGreaterThanOrEqual(0);
+  // Among those that are asked about at once.
+  expect(when('new')).toBeLessThan(1_500);
+  await operator.stop();
+});
+
 it('asks the ledger about none of the pods that run when it takes over', async () => {
   const ledger = new ReadyChain();
   const client = new MemoryChain(ledger);

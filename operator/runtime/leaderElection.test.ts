@@ -221,7 +221,7 @@ describe('LeaderElection', () => {
     await new Promise((resolve) => setTimeout(resolve, 20));
     expect(lost).not.toHaveBeenCalled();
     now = 20_001;
-    await vi.waitFor(() => expect(lost).toHaveBeenCalledWith('the lease could not be renewed for 20001 ms'));
+    await vi.waitFor(() => expect(lost).toHaveBeenCalledWith('the lease could not be renewed for 10000 ms'));
   });
 
   it('loses it in time when the API server takes the question and never answers', async () => {
@@ -231,7 +231,7 @@ describe('LeaderElection', () => {
     const one = new LeaderElection(api, { ...options, renewDeadlineMs: 50 }, silentLogger());
     await one.acquire(lost);
     api.replace = () => new Promise(() => undefined);
-    await vi.waitFor(() => expect(lost).toHaveBeenCalledWith(expect.stringContaining('the lease could not be renewed')));
+    await vi.waitFor(() => expect(lost).toHaveBeenCalledWith('the lease could not be renewed for 50 ms'));
   });
 
   describe('whose renewal was slow', () => {

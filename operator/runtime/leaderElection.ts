@@ -73,8 +73,8 @@ export class LeaderElection {
   #holderAnswers = false;
   #restsOnHolder = false;
   #strainedUntil = -Infinity;
-  /** Until when nobody else takes the lease, by what was written into it. */
-  #heldUntil = 0;
+  /** When the lease was last asked for with success, and until when nobody else takes it, by what was written into it. */
+  #held = { since: 0, until: 0 };
   #stopped = false;
   #wake: (() => void) | undefined;
   #leading: Promise<void> | undefined;
@@ -125,16 +125,17 @@ export class LeaderElection {
 
   async #keep(onLost: (why: string) => void): Promise<void> {
     const { retryMs, renewMs } = this.options;
-    let [pauseMs, renewedAt] = [renewMs, this.now()];
+    let pauseMs = renewMs;
     while (!this.#stopped) {
       const due = this.now() + pauseMs;
       await this.#pause(pauseMs);
       if (this.#stopped) return;
-      const renewed = await this.#triedUntil(this.#heldUntil, due);
+      const renewed = await this.#triedUntil(this.#held.until, due);
       pauseMs = renewed ? renewMs : retryMs;
-      if (renewed) renewedAt = this.now();
-      else if (this.#observed.lease && !this.#mine) return onLost(`${this.#observed.lease.spec.holderIdentity} holds the lease`);
-      else if (this.now() >= this.#heldUntil) return onLost(`the lease could not be renewed for ${Math.round(this.now() - renewedAt)} ms`);
+      if (renewed) continue;
+      const { since, until } = this.#held;
+      if (this.#observed.lease && !this.#mine) return onLost(`${this.#observed.lease.spec.holderIdentity} holds the lease`);
+      if (this.now() >= until) return onLost(`the lease could not be renewed for ${Math.round(until - since)} ms`);
     }
   }
 
@@ -188,13 +189,14 @@ export class LeaderElection {
     noteIfLate();
     const times = this.now() < this.#strainedUntil ? STRAINED.times : 1;
     // From before it is asked for, and so before others can have seen it. A shorter one counts at once: it may be written though no answer comes.
-    const asked = this.now() + times * renewDeadlineMs;
-    this.#heldUntil = Math.min(latest, asked);
-    const tooLate = this.#pause(this.#heldUntil - this.now()).then(() => false);
+    const since = this.now();
+    const until = since + times * renewDeadlineMs;
+    this.#held.until = Math.min(latest, until);
+    const tooLate = this.#pause(this.#held.until - since).then(() => false);
     const tried = await Promise.race([this.#tried(times * durationMs), tooLate]);
     this.#wake?.();
     noteIfLate();
-    if (tried) this.#heldUntil = asked;
+    if (tried) this.#held = { since, until };
     return tried;
   }
 
