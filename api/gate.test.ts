@@ -27,4 +27,11 @@ describe('Gate', () => {
       }),
     );
   });
+
+  it('lets flows take turns', async () => {
+    const gate = new Gate(1);
+    const begun: string[] = [];
+    await Promise.all(['a', 'a', 'a', 'a', 'b'].map((name) => gate.through(() => Promise.resolve(begun.push(name)), [name])));
+    expect(begun).toEqual(['a', 'a', 'b', 'a', 'a']);
+  });
 });

@@ -1,14 +1,15 @@
-// Lets so many pieces of work run at a time, in the order in which they came.
+// Lets so many pieces of work run at a time, in the order in which they came; of several flows in turn.
+import { FairQueue, type Flow } from './fairQueue.js';
 
 export class Gate {
-  readonly #waiting: (() => void)[] = [];
+  readonly #waiting = new FairQueue<() => void>();
 
   constructor(private room: number) {}
 
   /** Resolves or rejects as `work` does. */
-  async through<T>(work: () => Promise<T>): Promise<T> {
+  async through<T>(work: () => Promise<T>, flow?: Flow): Promise<T> {
     if (this.room > 0) this.room -= 1;
-    else await new Promise<void>((resolve) => this.#waiting.push(resolve));
+    else await new Promise<void>((resolve) => this.#waiting.push(resolve, flow));
     try {
       return await work();
     } finally {

@@ -46,6 +46,7 @@ import type { KubeApi } from '../kube/kubeApi.js';
 import { keyOf, type KubeObject, type Pod } from '../kube/kubeObject.js';
 import type { Logger } from './runtime/logger.js';
 import type { OperatorMetrics } from './runtime/metrics.js';
+import { flowOf } from './scheduler/flowOf.js';
 import { PodShow } from './scheduler/podShow.js';
 import { SchedulerReconciler } from './scheduler/schedulerReconciler.js';
 import { WaitingPods } from './scheduler/waitingPods.js';
@@ -87,8 +88,8 @@ export interface Parts {
 const REPORT_AFTER_MS = 1_000;
 /** A Workload's status and report name its pods, and change with each: written every time, they would take most of the API server's time. */
 const SHOWN_AFTER_MS = { each: 50, most: 5_000 };
-/** Each of the scheduler's has one placement under way. Without a limit, busy validators answer too late, and everything is asked twice. */
-const WORKERS = { resource: 4, workload: 8, node: 4, scheduler: 256, enforcement: 8, notices: 16 };
+/** Each of the scheduler's has one placement under way. Without a limit, busy validators answer too late, and everything is asked twice. Those of the networks mostly wait for receipts, and new pods for them. */
+const WORKERS = { resource: 4, workload: 8, node: 4, scheduler: 256, enforcement: 8, networks: 32, notices: 16 };
 /** Whoever takes no notices is asked again after seconds, then after minutes. */
 const NOTICE_BACKOFF = { baseMs: 1_000, maxMs: 60_000 };
 /** What was taken meanwhile is written down together. */
@@ -135,6 +136,7 @@ export function createControllers(parts: Parts) {
   const podsOn = (node: string) => parts.running.onNode(node).flatMap((uid) => parts.running.get(uid) ?? []).filter(isOthersHere);
   const nodes = begin(new Controller(new NodeReconciler({ ...parts, node: (name) => informers.nodes.get(name), podsOn }), logger, metrics, { workers: WORKERS.node }));
 
+  const flowOfPod = (uid: string) => flowOf(parts.pod(uid));
   const waiting = new WaitingPods({ addAfter: (key, ms) => scheduler.queue.addAfter(key, ms) }, () => client.head().height);
   const schedulerReconciler: SchedulerReconciler = new SchedulerReconciler({
     ...parts,
@@ -146,7 +148,7 @@ export function createControllers(parts: Parts) {
     cure: (pod) => pinCure(podFactsFrom(pod), (part) => informers.nodes.list().map((node) => placeNames(node, part))),
     isNetworkReady: (pod) => networkReconciler.isReadyFor(pod),
   });
-  const scheduler = begin(new Controller(schedulerReconciler, logger, metrics, { workers: WORKERS.scheduler, ...SCHEDULER_BACKOFF }));
+  const scheduler = begin(new Controller(schedulerReconciler, logger, metrics, { workers: WORKERS.scheduler, ...SCHEDULER_BACKOFF, flowOf: flowOfPod }));
 
   const reports = begin(new Controller(new ReportReconciler(api, parts.running, informers.workloads), logger, metrics, { workers: WORKERS.resource }));
   const report = (pod: Pod) => reports.queue.addAfter(subjectKeyOf(pod), Math.max(REPORT_AFTER_MS, shownAfterMs(workloadKeyOf(pod))));
@@ -166,11 +168,11 @@ export function createControllers(parts: Parts) {
   };
   const gate = new NetworkGate({ pass: (namespace) => networks.queue.addAfter(namespace, networkPauseMs(parts.running.countIn(namespace))), wake: (uid) => scheduler.queue.add(uid) });
   const networkReconciler = new NetworkReconciler({ ...parts, ...informers, namespaceLabels, gate, notices: noticeBook, tell });
-  const networks = begin(new Controller(networkReconciler, logger, metrics, { workers: WORKERS.resource }));
+  const networks = begin(new Controller(networkReconciler, logger, metrics, { workers: WORKERS.networks }));
   const enforcementReconciler = new EnforcementReconciler({
     ...parts,
     namespaceLabels,
-    networkPoliciesOf: (namespace) => [informers.networkPolicies, informers.othersNetworkPolicies].flatMap((policies) => policies.list().filter(({ metadata }) => metadata.namespace === namespace)),
+    networkPoliciesOf: (namespace) => [informers.networkPolicies, informers.othersNetworkPolicies].flatMap((policies) => policies.byIndex(namespace)),
     admittedIn: ({ name, labels }) => {
       namespaceReconciler.remember(name, labels);
       namespaces.queue.add(name);
@@ -184,7 +186,7 @@ export function createControllers(parts: Parts) {
     if (isAsking(change.object) || (change.type === 'updated' && isAsking(change.old))) services.queue.add(keyOf(change.object));
   });
   informers.endpointSlices.onChange(({ object }) => services.queue.add(serviceOfSlice(object)));
-  const enforcement = begin(new Controller(enforcementReconciler, logger, metrics, { workers: WORKERS.enforcement }));
+  const enforcement = begin(new Controller(enforcementReconciler, logger, metrics, { workers: WORKERS.enforcement, flowOf: flowOfPod }));
 
   return {
     all,

@@ -16,6 +16,8 @@ export function workloadKeyOf({ metadata: { namespace, labels } }: KubeObject): 
   return name === undefined || namespace === undefined ? undefined : `${namespace}/${name}`;
 }
 
+const namespaceOf = ({ metadata }: KubeObject) => metadata.namespace;
+
 export function createInformers(api: KubeApi, logger: Logger, metrics: OperatorMetrics) {
   const made: Informer<never>[] = [];
   const informer = <T extends KubeObject>(
@@ -45,8 +47,8 @@ export function createInformers(api: KubeApi, logger: Logger, metrics: OperatorM
     /** By namespace, those whose calls the chain shares. */
     services: informer<Service>(RESOURCES.Service, { indexBy: (service) => (isAsking(service) ? service.metadata.namespace : undefined) }),
     endpointSlices: informer<EndpointSlice>(RESOURCES.EndpointSlice, { query: { labelSelector: OUR_SLICES }, indexBy: serviceOfSlice }),
-    networkPolicies: informer<NetworkPolicy>(RESOURCES.NetworkPolicy, { query: { labelSelector: MANAGED_SELECTOR } }),
-    othersNetworkPolicies: informer<NetworkPolicy>(RESOURCES.NetworkPolicy, { query: { labelSelector: OTHERS_SELECTOR } }),
+    networkPolicies: informer<NetworkPolicy>(RESOURCES.NetworkPolicy, { query: { labelSelector: MANAGED_SELECTOR }, indexBy: namespaceOf }),
+    othersNetworkPolicies: informer<NetworkPolicy>(RESOURCES.NetworkPolicy, { query: { labelSelector: OTHERS_SELECTOR }, indexBy: namespaceOf }),
   };
 }
 export type Informers = ReturnType<typeof createInformers>;

@@ -171,8 +171,6 @@ export class Operator {
   #followCluster(): void {
     const { pods, deployments, jobs, nodes, namespaces, workloads, networkPolicies, othersNetworkPolicies, services, encClusters } = this.#informers;
     const { scheduler, nodes: nodeController, isOthers, partChanged } = this.#controllers;
-    // Before all others.
-    for (const { metadata, spec } of pods.list()) if (spec.schedulerName === SCHEDULER_NAME && !spec.nodeName) scheduler.queue.add(metadata.uid);
     pods.onChange((change) => {
       const { uid } = change.object.metadata;
       this.#watch.pod(change);

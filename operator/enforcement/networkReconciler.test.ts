@@ -53,7 +53,7 @@ function start(set = aPolicySet(), admitted: Record<string, AdmissionFacts> = {}
     running,
     admissions: { known: (uid: string) => (remembered || read.has(uid) ? admitted[uid] : undefined), of: async (uid: string) => (read.add(uid), admitted[uid]) },
     encClusters: { get: () => undefined },
-    networkPolicies: { get: (key: string) => watched.policies.get(key), list: () => [...watched.policies.values()] },
+    networkPolicies: { get: (key: string) => watched.policies.get(key), byIndex: () => [...watched.policies.values()] },
     namespaceLabels: () => ({ 'enc.metanode.io/enforced': 'true' }),
     now: () => Date.now(),
     notices,

@@ -36,7 +36,7 @@ export interface NetworkSources {
   running: RunningPods;
   admissions: AdmissionBook;
   encClusters: Informer<EncCluster>;
-  /** Those that the operator made. */
+  /** Those that the operator made, indexed by namespace. */
   networkPolicies: Informer<NetworkPolicy>;
   namespaceLabels: (name: string) => Record<string, string> | undefined;
   dns?: ClusterDns | undefined;
@@ -202,7 +202,7 @@ export class NetworkReconciler implements Reconciler {
   }
 
   #present(namespace: string): NetworkPolicy[] {
-    return this.sources.networkPolicies.list().filter(({ metadata }) => metadata.namespace === namespace);
+    return this.sources.networkPolicies.byIndex(namespace);
   }
 
   async #wanted(namespace: string, set: PolicySet): Promise<{ policies: NetworkPolicy[]; asked: Questions[]; nextEnd: number | undefined }> {

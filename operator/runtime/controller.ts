@@ -4,7 +4,7 @@ import { KubeError } from '../../kube/kubeError.js';
 import type { Logger } from './logger.js';
 import type { OperatorMetrics } from './metrics.js';
 import { TimeSlices } from './timeSlices.js';
-import { WorkQueue, type Timers } from './workQueue.js';
+import { WorkQueue, type QueueOptions, type Timers } from './workQueue.js';
 
 /** What a pass did, or why it did nothing; `againMs` asks for another pass later. */
 export interface PassResult {
@@ -22,11 +22,8 @@ export interface Reconciler {
   showFailure(key: string, error: { code: string; message: string }, failures: number): Promise<void>;
 }
 
-export interface ControllerOptions {
+export interface ControllerOptions extends Partial<QueueOptions> {
   workers: number;
-  baseMs?: number;
-  maxMs?: number;
-  random?: () => number;
   timers?: Timers;
 }
 
@@ -48,8 +45,7 @@ export class Controller {
     private readonly metrics: OperatorMetrics,
     private readonly options: ControllerOptions,
   ) {
-    const { baseMs = BASE_MS, maxMs = MAX_MS, random = Math.random, timers } = options;
-    const queue = (this.queue = new WorkQueue({ baseMs, maxMs, random }, timers));
+    const queue = (this.queue = new WorkQueue({ baseMs: BASE_MS, maxMs: MAX_MS, random: Math.random, ...options }, options.timers));
     // The metrics outlast the controller, and would keep all that it knows.
     metrics.watchQueue(reconciler.name, () => queue.length);
   }

@@ -38,6 +38,12 @@ describe('WorkQueue', () => {
     expect([await queue.take(), await queue.take(), await settled(queue.take())]).toEqual(['a', 'b', 'nothing yet']);
   });
 
+  it('lets namespaces take turns', async () => {
+    const { queue } = makeQueue();
+    for (const key of ['many/1', 'many/2', 'many/3', 'few/1']) queue.add(key);
+    expect(await Promise.all([queue.take(), queue.take(), queue.take(), queue.take()])).toEqual(['many/1', 'few/1', 'many/2', 'many/3']);
+  });
+
   it('does not hand out a key in flight, and brings it back once afterwards', async () => {
     const { queue } = makeQueue();
     queue.add('a');

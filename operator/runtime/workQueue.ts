@@ -1,4 +1,5 @@
 // A queue of keys, as client-go's workqueue: a key is there at most once, is never worked on twice at a time, and comes back once when it was added meanwhile.
+import { FairQueue, type Flow } from '../../api/fairQueue.js';
 import { backoffMs, type BackoffOptions } from '../../kube/backoff.js';
 
 export interface Timers {
@@ -11,8 +12,14 @@ const realTimers: Timers = {
   },
 };
 
+export interface QueueOptions extends BackoffOptions {
+  /** Whose a key is, asked when it begins to wait for a worker. Without it, keys namespace/name take turns by namespace. */
+  flowOf?: (key: string) => Flow;
+}
+const byNamespace = (key: string): Flow => key.split('/', 2).slice(0, -1);
+
 export class WorkQueue {
-  readonly #ready: string[] = [];
+  #ready = new FairQueue<string>();
   /** Waiting to be worked on, or to be added again when the work in flight is done. */
   readonly #dirty = new Set<string>();
   readonly #inFlight = new Set<string>();
@@ -22,7 +29,7 @@ export class WorkQueue {
   #closed = false;
 
   constructor(
-    private readonly backoff: BackoffOptions,
+    private readonly options: QueueOptions,
     private readonly timers: Timers = realTimers,
     private readonly now: () => number = () => performance.now(),
   ) {}
@@ -56,7 +63,7 @@ export class WorkQueue {
   addRateLimited(key: string, moreMs = 0): void {
     const failures = (this.#failures.get(key) ?? 0) + 1;
     this.#failures.set(key, failures);
-    this.addAfter(key, moreMs + backoffMs(failures, this.backoff));
+    this.addAfter(key, moreMs + backoffMs(failures, this.options));
   }
 
   /** The next failure waits as the first one did. */
@@ -83,7 +90,7 @@ export class WorkQueue {
 
   close(): void {
     this.#closed = true;
-    this.#ready.length = 0;
+    this.#ready = new FairQueue();
     this.#dirty.clear();
     for (const { cancel } of this.#later.values()) cancel();
     this.#later.clear();
@@ -99,6 +106,6 @@ export class WorkQueue {
   #offer(key: string): void {
     const taker = this.#takers.shift();
     if (taker) taker(this.#begin(key));
-    else this.#ready.push(key);
+    else this.#ready.push(key, (this.options.flowOf ?? byNamespace)(key));
   }
 }

@@ -21,6 +21,7 @@ import { bindPod } from './bindPod.js';
 import { claimVolumes, VolumePending, volumeNodes } from './claimVolumes.js';
 import { decide, hasEnded, isOver, type Followed, type PodStep } from './decide.js';
 import { deletePod } from './deletePod.js';
+import { flowOf } from './flowOf.js';
 import type { PodShow } from './podShow.js';
 import { readTogether } from './readTogether.js';
 import { ANYWAY_MS, type WaitingPods } from './waitingPods.js';
@@ -281,7 +282,7 @@ export class SchedulerReconciler implements Reconciler {
     const region = await this.sources.regions.of(targetNode);
     await claimVolumes(this.sources.api, pod, targetNode, this.#takenVolumes);
     if (!(await this.sources.isNetworkReady(pod))) return { quiet: 'it waits for the NetworkPolicies of its namespace' };
-    if ((await this.#bindings.through(() => bindPod(this.sources.api, pod, targetNode, region))) === 'gone') return { quiet: 'the pod is gone' };
+    if ((await this.#bindings.through(() => bindPod(this.sources.api, pod, targetNode, region), flowOf(pod))) === 'gone') return { quiet: 'the pod is gone' };
     memory.bound = true;
     this.sources.metrics.boundSeconds.observe((performance.now() - firstSeen) / 1000);
     // Nothing waits for the event, and the recorder reports its own failures.
