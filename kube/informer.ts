@@ -6,6 +6,7 @@ import { describeError } from './describeError.js';
 import type { KubeApi, Query } from './kubeApi.js';
 import { isKubeError, KubeError } from './kubeError.js';
 import { keyOf, type KubeList, type KubeObject, type ResourceType } from './kubeObject.js';
+import { pagesOf } from './pagesOf.js';
 
 export type Change<T> = { type: 'added'; object: T } | { type: 'updated'; object: T; old: T } | { type: 'deleted'; object: T };
 
@@ -29,7 +30,6 @@ interface WatchLine<T> {
   object: T & { code?: number; reason?: string; message?: string };
 }
 
-const PAGE = 500;
 const WATCH_SECONDS = 300;
 /** By then the API server has ended a watch, unless it has stopped and its connections are still there. */
 const LATE_MS = (WATCH_SECONDS + 30) * 1_000;
@@ -162,19 +162,16 @@ export class Informer<T extends KubeObject> {
 
   async #list(): Promise<void> {
     const found = new Map<string, T>();
-    let next: string | undefined;
     let version = '';
-    do {
-      const page: KubeList<T> = await this.api.get(this.resource.collection, { ...this.options.query, limit: PAGE, continue: next });
+    for await (const page of pagesOf<T>(this.api, this.resource.collection, this.options.query)) {
       for (const item of page.items) {
         const object = this.#kept({ apiVersion: this.resource.apiVersion, kind: this.resource.kind, ...item });
         const known = this.#objects.get(keyOf(object));
         // A second copy of a large cluster may not fit the memory.
         found.set(keyOf(object), isDeepStrictEqual(known, object) ? known! : object);
       }
-      next = page.metadata.continue || undefined;
       version = page.metadata.resourceVersion ?? '';
-    } while (next !== undefined);
+    }
     for (const [key, object] of this.#objects) if (found.get(key)?.metadata.uid !== object.metadata.uid) this.#remove(object);
     for (const object of found.values()) this.#put(object);
     this.#resourceVersion = version;

@@ -69,7 +69,7 @@ rules:
     verbs: [list, watch, create, patch, delete]
   - apiGroups: [wgpolicyk8s.io]
     resources: [policyreports]
-    verbs: [create, patch]
+    verbs: [list, create, patch]
   # Who serves a Service, as the chain decided.
   - apiGroups: ['']
     resources: [services]

@@ -62,3 +62,17 @@ it.each([
   for (let passes = 0; passes < 3; passes++) await reconciler.reconcile('payments/Pod/web');
   expect(patched).toEqual(there);
 });
+
+it('lists once which reports there are when it takes over, and asks for no other', async () => {
+  const running = new RunningPods();
+  const names = ['api', 'web', 'db'];
+  for (const name of names) {
+    running.put({ metadata: { uid: name, name, namespace: 'payments', creationTimestamp: '2026-01-01T00:00:00Z' }, spec: { nodeName: 'eu-1' } } as unknown as Pod);
+    running.setJudged(name, { pod: name, judgement: judge(aPolicySet({ policies: [euOnly] }), { facts: someFacts(), region: 'EU', time: NOON }) });
+  }
+  const asked: string[] = [];
+  const get = async (path: string) => (asked.push(path), { metadata: {}, items: [{ metadata: { namespace: 'payments', name: 'enc-pod-web' } }] });
+  const reconciler = new ReportReconciler({ get, patch: async (path: string) => asked.push(path) } as unknown as KubeApi, running, {} as Informer<Workload>);
+  await Promise.all(names.map((name) => reconciler.reconcile(`payments/Pod/${name}`)));
+  expect(asked).toEqual(['/apis/wgpolicyk8s.io/v1alpha2/policyreports', '/apis/wgpolicyk8s.io/v1alpha2/namespaces/payments/policyreports/enc-pod-web']);
+});

@@ -6,8 +6,10 @@ import type { Informer } from '../../kube/informer.js';
 import type { PassResult, Reconciler } from '../runtime/controller.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
 import { isKubeError } from '../../kube/kubeError.js';
-import { RESOURCES, type Pod } from '../../kube/kubeObject.js';
+import { keyOf, RESOURCES, type KubeObject, type Pod } from '../../kube/kubeObject.js';
+import { pagesOf } from '../../kube/pagesOf.js';
 import { serverSideApply } from '../../kube/serverSideApply.js';
+import { MANAGED_SELECTOR } from './networkPolicies.js';
 import { policyReport, type Judged, type PolicyReport, type Subject } from './policyReport.js';
 import type { RunningPods } from './runningPods.js';
 
@@ -21,6 +23,7 @@ export class ReportReconciler implements Reconciler {
   readonly #written = new Map<string, string>();
   /** Pods by themselves of which there is nothing to report, and no report. */
   readonly #without = new Set<string>();
+  #listed: Promise<Set<string> | undefined> | undefined;
 
   constructor(
     private readonly api: KubeApi,
@@ -57,6 +60,7 @@ export class ReportReconciler implements Reconciler {
   /** `isClean`: one that is there is put right, and none is made. False where there is none then, or where PolicyReports are not defined. */
   async #write(report: PolicyReport, isClean: boolean): Promise<boolean> {
     const { name, namespace } = report.metadata;
+    if (isClean && (await this.#leftByOthers())?.has(`${namespace}/${name}`) === false) return false;
     try {
       await (isClean ? this.api.patch(RESOURCES.PolicyReport.path(name, namespace), 'application/merge-patch+json', report) : serverSideApply(this.api, RESOURCES.PolicyReport, report));
       return true;
@@ -64,6 +68,16 @@ export class ReportReconciler implements Reconciler {
       if (isKubeError(error, 'NotFound')) return false;
       throw error;
     }
+  }
+
+  /** namespace/name of the reports that earlier leaders made, listed once; undefined where that fails, and each pod's is looked for. */
+  #leftByOthers(): Promise<Set<string> | undefined> {
+    const list = async () => {
+      const keys = new Set<string>();
+      for await (const { items } of pagesOf<KubeObject>(this.api, RESOURCES.PolicyReport.collection, { labelSelector: MANAGED_SELECTOR })) for (const report of items) keys.add(keyOf(report));
+      return keys;
+    };
+    return (this.#listed ??= list().catch(() => undefined));
   }
 
   showFailure(): Promise<void> {
