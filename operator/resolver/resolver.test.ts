@@ -1,6 +1,7 @@
 import dgram from 'node:dgram';
 import { Resolver } from 'node:dns/promises';
 import net from 'node:net';
+import { PassThrough } from 'node:stream';
 import { decode, encode, encodingLength, streamDecode, streamEncode, TRUNCATED_RESPONSE, type Packet } from 'dns-packet';
 import { describe, expect, it } from 'vitest';
 import type { ChainClient } from '../../chain/client/types.js';
@@ -155,6 +156,19 @@ describe('the servers', () => {
       dns.close();
       tcp.close();
     }
+  });
+  it('let no address keep all connections of the HTTP port', async () => {
+    const server = await startHttpServer({} as ServiceTable, '127.0.0.1', 0);
+    const from = (remoteAddress: string) => {
+      const connection = Object.assign(new PassThrough(), { remoteAddress, setTimeout: () => undefined });
+      server.emit('connection', connection);
+      return connection;
+    };
+    const many = Array.from({ length: 4_100 }, () => from('192.0.2.1'));
+    expect(from('192.0.2.2').destroyed).toBe(false);
+    expect(many.filter(({ destroyed }) => !destroyed)).toHaveLength(4_095);
+    server.closeAllConnections();
+    server.close();
   });
   it('name no endpoint on the nodes of accounts that are not believed', async () => {
     const decision = decided({ 'http://10.0.0.1:8080': 10, 'http://192.0.2.6:80': 990 });

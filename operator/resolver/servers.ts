@@ -33,7 +33,8 @@ export async function startDnsServer(table: ServiceTable, host: string, port: nu
   return socket;
 }
 
-const CONNECTIONS = 256;
+/** Clients keep those of HTTP open. */
+const CONNECTIONS = { dns: 256, http: 4_096 };
 const IDLE_MS = 10_000;
 /** Of answers that a client does not read. */
 const UNREAD_BYTES = 1_048_576;
@@ -53,7 +54,7 @@ export async function startDnsTcpServer(table: ServiceTable, host: string, port:
       }
     });
   });
-  shareConnections(server, CONNECTIONS);
+  shareConnections(server, CONNECTIONS.dns);
   await listening(server, host, port);
   return server;
 }
@@ -78,6 +79,7 @@ export async function startHttpServer(table: ServiceTable, host: string, port: n
     const resolved = serviceId === undefined ? undefined : table.get(serviceId);
     return resolved ? send(200, resolved) : send(404, { error: { code: 'NotFound', message: `there is no service at ${url.slice(0, 200)}; ask for /v1/services` } });
   });
+  shareConnections(server, CONNECTIONS.http);
   await listening(server, host, port);
   return server;
 }
