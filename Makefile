@@ -50,7 +50,7 @@ image: build ## make the image of the mainnet programs as an archive: make image
 e2e: build ## the mainnet on real nodes: kind, the chart, and its cases (CLUSTER=local: on this machine without kind; existing: in your cluster)
 	CLUSTER=$${CLUSTER:-kind} npx vitest run --project mainnet
 
-lint-chart: build ## helm lint, the rendered chart against three Kubernetes versions, checkov
+lint-chart: build ## helm lint, the rendered chart against three Kubernetes versions, checkov, tests of the alerts
 	@node dist/scripts/lint-chart.js
 
 audit: $(INSTALLED) ## no dependency of production has a known high finding

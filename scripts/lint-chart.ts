@@ -1,9 +1,11 @@
-// make lint-chart: helm lint, the rendered chart against three Kubernetes versions' schemas, and checkov, for the default values and each set in charts/lint/values.
-import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+// make lint-chart: helm lint, the rendered chart against three Kubernetes versions' schemas, and checkov, for the default values and each set in charts/lint/values; and the alerts in Prometheus' own tester.
+import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { parseAllDocuments, stringify } from 'yaml';
 import { ensureBinaries } from '../e2e/cluster/build/ensureBinaries.js';
 import { checkout } from '../e2e/stack/layout.js';
 import { goEnvironment, programEnvironment, providerContext } from '../e2e/cluster/config.js';
+import { aptUnpack } from '../e2e/cluster/shell/aptInstall.js';
 import { runCommand, tryCommand } from '../e2e/cluster/shell/runCommand.js';
 import { schemasOf, type OpenApi } from './kubernetesSchemas.js';
 
@@ -38,6 +40,13 @@ async function checkov(): Promise<string> {
   return program;
 }
 
+/** Debian 12 has it in the package of the server. */
+async function promtool(): Promise<string> {
+  const folder = path.join(context.cacheDir, 'promtool');
+  if (!existsSync(folder)) await aptUnpack(['promtool', 'prometheus'], folder, console.log);
+  return path.join(folder, 'usr/bin/promtool');
+}
+
 const { helm, kubeconform } = await ensureBinaries(['helm', 'kubeconform'], context);
 const sets = [undefined, ...readdirSync(path.join(lint, 'values')).toSorted().map((file) => path.join(lint, 'values', file))];
 const rendered = path.join(context.cacheDir, 'rendered');
@@ -65,4 +74,9 @@ for (const values of sets) {
     if (version === VERSIONS.at(-1)) await check(`checkov, ${name}`, await checkov(), ['-f', file, '--framework', 'kubernetes', '--compact', '--quiet', '--skip-download', '--config-file', path.join(lint, 'checkov.yaml')]);
   }
 }
+
+const monitoring = await runCommand(helm!, ['template', 'mainnet', chart, '--namespace', 'enc-system', '--kube-version', VERSIONS.at(-1)!, '--set', 'monitoring.rules.enabled=true'], { environment });
+writeFileSync(path.join(rendered, 'rules.yaml'), stringify(parseAllDocuments(monitoring).find((document) => document.get('kind') === 'PrometheusRule')!.get('spec')));
+copyFileSync(path.join(lint, 'alerts.yaml'), path.join(rendered, 'alerts.yaml'));
+await check('promtool, alerts.yaml', await promtool(), ['test', 'rules', path.join(rendered, 'alerts.yaml')]);
 process.exitCode = failed ? 1 : 0;

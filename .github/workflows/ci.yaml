@@ -14,6 +14,7 @@ jobs:
         with: { node-version: '${{ matrix.node }}', cache: npm }
       - uses: actions/setup-go@v5
         with: { go-version: '1.26' }
+      - run: sudo apt-get update
       - run: make verify lint-chart audit
       - run: make test-unit test-integration
   e2e:

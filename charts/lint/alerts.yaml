@@ -1,0 +1,77 @@
+# promtool test rules: each alert of the chart fires when its runbook says, and not before. `make lint-chart` renders rules.yaml beside a copy of this file.
+# A sample every 30 s; AxN is N+1 samples of A, A+BxN grows by B, and _ is a sample that is missing.
+rule_files: [rules.yaml]
+evaluation_interval: 30s
+tests:
+  - name: none fires while all is well, nor for a single error
+    interval: 30s
+    input_series:
+      - { series: 'bpci_halted{pod="validator-0"}', values: 0x180 }
+      # One that is cut off takes all others for missing, and the chain for halted.
+      - { series: 'bpci_halted{pod="validator-1"}', values: 1x180 }
+      - { series: 'bpci_validator_missing{pod="validator-1",validator="validator-0"}', values: 1x180 }
+      - { series: 'bpci_volume_free_bytes{pod="validator-0"}', values: 21x180 }
+      - { series: 'bpci_volume_size_bytes{pod="validator-0"}', values: 100x180 }
+      - { series: bpci_mempool_transactions, values: 0x10 5000x2 0x170 }
+      - { series: 'bpci_evidence_total{kind="commit"}', values: 0x180 }
+      - { series: 'enc_webhook_answers_total{decision="failed"}', values: 0x10 1x170 }
+      - { series: 'enc_webhook_answers_total{decision="refused"}', values: 0+20x180 }
+      - { series: enc_webhook_certificate_expiry_seconds, values: 2592000x180 }
+      - { series: 'enc_operator_leader{pod="operator-0"}', values: 1x10 0x170 }
+      - { series: 'enc_operator_leader{pod="operator-1"}', values: 0x11 1x170 }
+      - { series: enc_operator_hidden_pods_total, values: 0x180 }
+      - { series: 'enc_operator_passes_total{controller="NetworkPolicy",result="acted"}', values: 0+1x180 }
+      - { series: 'enc_operator_passes_total{controller="NetworkPolicy",result="Conflict"}', values: 0x10 1x170 }
+      - { series: 'enc_operator_passes_total{controller="Scheduler",result="NotAdmitted"}', values: 0+1x180 }
+    promql_expr_test:
+      - { expr: 'count_over_time(ALERTS{alertstate="firing"}[90m])', eval_time: 90m, exp_samples: [] }
+
+  - name: everything goes wrong in minute 10
+    interval: 30s
+    input_series:
+      - { series: 'bpci_halted{pod="validator-0"}', values: 0x19 1x160 }
+      - { series: 'bpci_halted{pod="validator-1"}', values: 0x19 1x160 }
+      - { series: 'bpci_validator_missing{pod="validator-0",validator="validator-2"}', values: 0x19 1x160 }
+      - { series: 'bpci_validator_missing{pod="validator-1",validator="validator-2"}', values: 0x19 1x160 }
+      - { series: 'bpci_volume_free_bytes{pod="validator-0"}', values: 21x19 19x160 }
+      - { series: 'bpci_volume_size_bytes{pod="validator-0"}', values: 100x180 }
+      - { series: bpci_mempool_transactions, values: 0x19 1001x160 }
+      - { series: 'bpci_evidence_total{kind="commit"}', values: 0x19 1x160 }
+      # Series with a code in them begin with the first such answer.
+      - { series: 'enc_webhook_answers_total{decision="failed"}', values: _x20 1+1x160 }
+      - { series: 'enc_webhook_answers_total{decision="refused"}', values: _x20 100+100x160 }
+      - { series: enc_webhook_certificate_expiry_seconds, values: 2592000x19 86400x160 }
+      - { series: 'enc_operator_leader{pod="operator-0"}', values: 1x19 0x160 }
+      - { series: enc_operator_hidden_pods_total, values: 0x19 1x160 }
+      # Tried again once a minute.
+      - { series: 'enc_operator_passes_total{controller="NetworkPolicy",result="Forbidden"}', values: _x20 1+0.5x160 }
+    promql_expr_test:
+      # The minute from which each fires.
+      - expr: min by (alertname) (min_over_time(timestamp(ALERTS{alertstate="firing"})[90m:30s])) / 60
+        eval_time: 90m
+        exp_samples:
+          - { labels: '{alertname="ValidatorEvidence"}', value: 10 }
+          - { labels: '{alertname="HiddenPod"}', value: 10 }
+          - { labels: '{alertname="ChainHalted"}', value: 10.5 }
+          - { labels: '{alertname="OperatorMissing"}', value: 12 }
+          - { labels: '{alertname="ReceiptsBehind"}', value: 12 }
+          - { labels: '{alertname="WebhookErring"}', value: 13.5 }
+          - { labels: '{alertname="ValidatorMissing"}', value: 15 }
+          - { labels: '{alertname="VolumeFilling"}', value: 20 }
+          - { labels: '{alertname="NetworkPolicyFailing"}', value: 20.5 }
+          - { labels: '{alertname="PolicyViolations"}', value: 29.5 }
+          - { labels: '{alertname="CertificateExpiry"}', value: 70 }
+
+  - name: programs that have ended report nothing
+    interval: 30s
+    input_series:
+      - { series: bpci_halted, values: 0x19 stale }
+      - { series: enc_webhook_certificate_expiry_seconds, values: 2592000x19 stale }
+      - { series: enc_operator_leader, values: 1x19 stale }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 15m
+        exp_samples:
+          - { labels: '{alertname="ChainHalted"}', value: 1 }
+          - { labels: '{alertname="OperatorMissing"}', value: 1 }
+          - { labels: '{alertname="WebhookErring"}', value: 1 }
