@@ -65,6 +65,22 @@ it('places pods that wait first when it takes over: the ledger is asked about ea
   await operator.stop();
 });
 
+it("keeps no namespace's pod waiting behind all those of another", async () => {
+  const client = new MemoryChain(new TestChain());
+  const podOf = (namespace: string, name: string) => ({ metadata: { name, namespace, uid: name, resourceVersion: '1' }, spec: { schedulerName: 'enc-scheduler' } });
+  const pods = [...Array.from({ length: 1_000 }, (_, index) => podOf('many', `of-many-${index}`)), podOf('few', 'single')];
+  const api = { ...clusterOf({}), get: (path: string) => Promise.resolve({ items: path === RESOURCES.Pod.collection ? pods : [], metadata: { resourceVersion: '1' } }) } as unknown as KubeApi;
+  const [logger, metrics] = [silentLogger(), createMetrics()];
+  const operator = new Operator({ api, client, genesis: client.ledger.genesis, logger, metrics, informers: createInformers(api, logger, metrics), books: new PodBooks(client, logger), identity: 'one' });
+  const getState = vi.spyOn(client, 'getState');
+  await operator.start();
+  const when = (pod: string) => getState.mock.calls.findIndex(([key]) => key.endsWith(`/${pod}`));
+  await vi.waitFor(() => expect(when('of-many-999')).toBeGreaterThan(0), 5_000);
+  expect(when('single')).toBeGreaterThanOrEqual(0);
+  expect(when('single')).toBeLessThan(when('of-many-9'));
+  await operator.stop();
+});
+
 it('asks the ledger about none of the pods that run when it takes over', async () => {
   const ledger = new ReadyChain();
   const client = new MemoryChain(ledger);

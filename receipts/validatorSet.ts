@@ -15,7 +15,7 @@ export function validatorsHash(set: ValidatorSet): string {
 
 /**
  * Must have passed before certificates of this set are believed: without proof of possession, a validator could choose a key
- * that cancels others out of an aggregate. About 15 ms a validator; do it once, when a set is taken on.
+ * that cancels others out of an aggregate. 15 to 130 ms a validator; do it once, when a set is taken on.
  */
 export function checkValidatorSet(set: ValidatorSet): ValidatorSetFault {
   const fault = faultOf(validatorSetShape, set, 'validatorSet');

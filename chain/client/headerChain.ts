@@ -23,7 +23,7 @@ export class HeaderChain {
   /** Hashes by height of headers whose certificate was checked. */
   readonly #proved = new LRUCache<number, string>({ max: REMEMBERED });
 
-  /** Checks the genesis' validators' proofs of possession: about 15 ms each. Throws ChainError 'BadConfiguration'. */
+  /** Checks the genesis' validators' proofs of possession: 15 to 130 ms each. Throws ChainError 'BadConfiguration'. */
   constructor({ chainId, validatorSet }: Genesis) {
     const checked = checkValidatorSet(validatorSet);
     if (!checked.ok) throw new ChainError('BadConfiguration', `genesis: ${checked.message}; use the document as it was published`);

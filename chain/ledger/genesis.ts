@@ -35,7 +35,7 @@ export function signGenesis(genesis: Genesis, privateKey: string): Genesis {
   return { ...genesis, creator: { ...genesis.creator, signature: toHex(signEd25519(privateKey, genesisMessage(genesis))) } };
 }
 
-/** Everything that is wrong with it; empty when nothing is. Proofs of possession are checked: about 15 ms a validator. */
+/** Everything that is wrong with it; empty when nothing is. Proofs of possession are checked: 15 to 130 ms a validator. */
 export function validateGenesis(genesis: Genesis): FieldError[] {
   try {
     genesisShape(genesis, 'genesis');

@@ -8,7 +8,7 @@ import type { NodeCommitment } from '../../types.js';
 
 const TAG = concatBytes(utf8('enc-node-commit-v1'), Uint8Array.of(0));
 
-// Results of a pure check that costs up to 15 ms and is asked at submission, proposal and execution.
+// Results of a pure check that costs 15 to 130 ms, by the machine, and is asked at submission, proposal and execution.
 const checked = new LRUCache<string, CommitmentFault | 'none'>({ max: 4_096 });
 
 export type CommitmentFault = 'BadCommitment' | 'BadPossession';
