@@ -76,3 +76,16 @@ it('lists once which reports there are when it takes over, and asks for no other
   await Promise.all(names.map((name) => reconciler.reconcile(`payments/Pod/${name}`)));
   expect(asked).toEqual(['/apis/wgpolicyk8s.io/v1alpha2/policyreports', '/apis/wgpolicyk8s.io/v1alpha2/namespaces/payments/policyreports/enc-pod-web']);
 });
+
+it('puts right a report of its own of a pod that was not judged for a while', async () => {
+  const running = new RunningPods();
+  running.put({ metadata: { uid: 'p', name: 'web', namespace: 'payments', creationTimestamp: '2026-01-01T00:00:00Z' }, spec: { nodeName: 'eu-1' } } as unknown as Pod);
+  const written: PolicyReport[] = [];
+  const api = { get: async () => ({ metadata: {}, items: written }), patch: async (_path: string, _type: string, report: PolicyReport) => written.push(report) };
+  const reconciler = new ReportReconciler(api as unknown as KubeApi, running, {} as Informer<Workload>);
+  for (const region of ['EU', 'US', undefined, 'EU']) {
+    running.setJudged('p', region === undefined ? undefined : { pod: 'web', judgement: judge(aPolicySet({ policies: [euOnly] }), { facts: someFacts(), region, time: NOON }) });
+    await reconciler.reconcile('payments/Pod/web');
+  }
+  expect(written.map(({ summary }) => summary.fail > 0)).toEqual([true, false]);
+});

@@ -52,6 +52,8 @@ export class ReportReconciler implements Reconciler {
 
   async #ended(key: string, subject: Subject | undefined, pods: number): Promise<PassResult> {
     this.#without.delete(key);
+    // Its report outlasts what is known of it here, and may not have been there at the listing.
+    if (pods > 0 && this.#written.has(key)) this.#listed = undefined;
     const stays = this.#written.delete(key) && pods === 0 && this.#isKept(key);
     if (subject && stays) await serverSideApply(this.api, RESOURCES.PolicyReport, policyReport(subject, []));
     return { quiet: 'nothing of it runs, and its report says nothing or goes with its object' };
@@ -70,7 +72,7 @@ export class ReportReconciler implements Reconciler {
     }
   }
 
-  /** namespace/name of the reports that earlier leaders made, listed once; undefined where that fails, and each pod's is looked for. */
+  /** namespace/name of the reports that earlier leaders made; undefined where that fails, and each pod's is looked for. */
   #leftByOthers(): Promise<Set<string> | undefined> {
     const list = async () => {
       const keys = new Set<string>();
