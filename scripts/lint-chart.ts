@@ -51,6 +51,7 @@ const { helm, kubeconform } = await ensureBinaries(['helm', 'kubeconform'], cont
 const sets = [undefined, ...readdirSync(path.join(lint, 'values')).toSorted().map((file) => path.join(lint, 'values', file))];
 const rendered = path.join(context.cacheDir, 'rendered');
 mkdirSync(rendered, { recursive: true });
+const render = (version: string, given: string[]) => runCommand(helm!, ['template', 'mainnet', chart, '--namespace', 'enc-system', '--kube-version', version, ...given], { environment });
 let failed = false;
 const check = async (what: string, command: string, arguments_: string[]): Promise<void> => {
   const { code, stdout, stderr } = await tryCommand(command, arguments_, { environment, timeoutMs: WITHIN_MS });
@@ -64,7 +65,7 @@ for (const values of sets) {
   const given = values === undefined ? [] : ['-f', values];
   await check(`helm lint --strict, ${name}`, helm!, ['lint', '--strict', chart, '--namespace', 'enc-system', '--kube-version', VERSIONS.at(-1)!, ...given]);
   for (const version of VERSIONS) {
-    const text = await runCommand(helm!, ['template', 'mainnet', chart, '--namespace', 'enc-system', '--kube-version', version, ...given], { environment });
+    const text = await render(version, given);
     const file = path.join(rendered, `${path.basename(values ?? 'default', '.yaml')}-${version}.yaml`);
     writeFileSync(file, text);
     const folder = await schemas(version);
@@ -75,7 +76,7 @@ for (const values of sets) {
   }
 }
 
-const monitoring = await runCommand(helm!, ['template', 'mainnet', chart, '--namespace', 'enc-system', '--kube-version', VERSIONS.at(-1)!, '--set', 'monitoring.rules.enabled=true'], { environment });
+const monitoring = await render(VERSIONS.at(-1)!, ['--set', 'monitoring.rules.enabled=true']);
 writeFileSync(path.join(rendered, 'rules.yaml'), stringify(parseAllDocuments(monitoring).find((document) => document.get('kind') === 'PrometheusRule')!.get('spec')));
 copyFileSync(path.join(lint, 'alerts.yaml'), path.join(rendered, 'alerts.yaml'));
 await check('promtool, alerts.yaml', await promtool(), ['test', 'rules', path.join(rendered, 'alerts.yaml')]);

@@ -53,7 +53,7 @@ function start(set = aPolicySet(), admitted: Record<string, AdmissionFacts> = {}
     running,
     admissions: { known: (uid: string) => (remembered || read.has(uid) ? admitted[uid] : undefined), of: async (uid: string) => (read.add(uid), admitted[uid]) },
     encClusters: { get: () => undefined },
-    networkPolicies: { get: (key: string) => watched.policies.get(key), byIndex: () => [...watched.policies.values()] },
+    networkPolicies: { get: (key: string) => watched.policies.get(key), byIndex: (namespace: string) => [...watched.policies.values()].filter(({ metadata }) => metadata.namespace === namespace) },
     namespaceLabels: () => ({ 'enc.metanode.io/enforced': 'true' }),
     now: () => Date.now(),
     notices,
