@@ -1,5 +1,5 @@
 // The placements that certified blocks brought, so that a binding is checked without asking any validator for the decision.
-import { LRUCache } from 'lru-cache';
+import { boundedCache } from '../api/boundedCache.js';
 import type { FinalisedBlock, SchedulingDecision, SignedTransaction } from '../chain/types.js';
 import type { Statement } from '../receipts/types.js';
 
@@ -11,7 +11,7 @@ const KEPT = 20_000;
 const PLACEMENT = '"operationType":"placement.';
 
 export class PlacementBook {
-  readonly #placed = new LRUCache<string, CertifiedPlacement>({ max: KEPT, ttl: KEPT_MS });
+  readonly #placed = boundedCache<CertifiedPlacement>(KEPT, { ttl: KEPT_MS });
   readonly #expected = new Map<string, Set<() => void>>();
 
   /** To be called with every block. */

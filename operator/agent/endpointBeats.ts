@@ -1,5 +1,5 @@
 // Tells the ledger who serves which service, and every second how each answers: gather → decide → apply; a change is told at once (agreement 2.1, 6.2).
-import { LRUCache } from 'lru-cache';
+import { boundedCache } from '../../api/boundedCache.js';
 import type { EndpointHealth, ServiceEndpoint, TransactionResult } from '../../chain/types.js';
 import type { ChainWriter } from '../ledger/chainWriter.js';
 import { describeError } from '../../kube/describeError.js';
@@ -23,7 +23,7 @@ export interface EndpointSources extends Pick<EndpointFacts, 'isCommitted' | 'si
 export class EndpointBeats {
   /** Undefined: to be read. */
   #known: Map<string, ServiceEndpoint> | undefined;
-  readonly #refused = new LRUCache<string, true>({ max: 4_096, ttl: REFUSAL_STANDS_MS });
+  readonly #refused = boundedCache<true>(4_096, { ttl: REFUSAL_STANDS_MS });
   #stopped = false;
   #looking = false;
   #soon = false;

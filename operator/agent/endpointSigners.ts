@@ -1,6 +1,6 @@
 // Who signs that an endpoint is on a node: this agent with the node's key, or the node's own agent, which offers what it signed (ADR 18).
 import { isDeepStrictEqual } from 'node:util';
-import { LRUCache } from 'lru-cache';
+import { boundedCache } from '../../api/boundedCache.js';
 import type { NodeKey } from '../../chain/client/keyFile.js';
 import { signServiceEndpoint } from '../../chain/client/serviceEndpoint.js';
 import type { ServiceEndpoint } from '../../chain/types.js';
@@ -12,7 +12,7 @@ type Signer = EndpointFacts['sign'];
 
 /** Each is signed once: it is asked for every second. */
 export function ownSigner(chainId: string, keys: ReadonlyMap<string, NodeKey>): Signer {
-  const signed = new LRUCache<string, ServiceEndpoint>({ max: 4_096 });
+  const signed = boundedCache<ServiceEndpoint>(4_096);
   return (endpoint) => {
     const key = keys.get(endpoint.nodeId);
     if (!key) return undefined;

@@ -1,5 +1,5 @@
 // Re-checks one running pod: gather → judge → decide → act, each action with a receipt. Keys are pod uids.
-import { LRUCache } from 'lru-cache';
+import { boundedCache } from '../../api/boundedCache.js';
 import { GROUP, LABELS, RUNTIME_LABELS } from '../../api/labels.js';
 import type { ReceiptReference } from '../../api/index.js';
 import type { ChainClient } from '../../chain/client/types.js';
@@ -72,7 +72,7 @@ export class EnforcementReconciler implements Reconciler {
   readonly name = 'RuntimeEnforcement';
   readonly #suspects = new Map<string, number>();
   /** By ReplicaSet, the pod whose move began last: all of them are judged at once when a policy changes, and would go when the first new one is ready. */
-  readonly #turns = new LRUCache<string, string>({ max: 10_000, ttl: TOLD_WITHIN_MS });
+  readonly #turns = boundedCache<string>(10_000, { ttl: TOLD_WITHIN_MS });
 
   constructor(private readonly sources: EnforcementSources) {}
 

@@ -1,5 +1,5 @@
 // Pods that a kubelet runs and the API server does not know: static pods whose mirror was refused, what else was started past it on its node, or was deleted by force and runs on.
-import { LRUCache } from 'lru-cache';
+import { boundedCache } from '../../api/boundedCache.js';
 import type { StatsSummary } from '../metering/podUsage.js';
 import type { Pod } from '../../kube/kubeObject.js';
 
@@ -41,7 +41,7 @@ export class HiddenPods {
   /** By node and uid, in how many looks in a row; Infinity once it was told. */
   readonly #seen = new Map<string, Map<string, number>>();
   /** By node, how many were told since the first of a day. */
-  readonly #toldOf = new LRUCache<string, number>({ max: 10_000, ttl: DAY_MS, noUpdateTTL: true });
+  readonly #toldOf = boundedCache<number>(10_000, { ttl: DAY_MS, noUpdateTTL: true });
 
   constructor(private readonly known: KnownPods) {}
 

@@ -1,6 +1,6 @@
 // Keeps the NetworkPolicies of one namespace as the traffic light wants them: makes, mends what was edited by hand, and takes away. Keys are namespaces.
 import { isDeepStrictEqual } from 'node:util';
-import { LRUCache } from 'lru-cache';
+import { boundedCache } from '../../api/boundedCache.js';
 import type { EncCluster } from '../../api/index.js';
 import { RUNTIME_LABELS } from '../../api/labels.js';
 import { enforcedByNetwork } from '../../api/networkEnforces.js';
@@ -143,11 +143,11 @@ const LABELLED_WITHIN_MS = 10_000;
 export class NetworkReconciler implements Reconciler {
   readonly name = 'NetworkPolicy';
   /** As last applied, and its resourceVersion then: what differs from it was changed by somebody else. */
-  readonly #applied = new LRUCache<string, { content: object; version: string | undefined }>({ max: REMEMBERED });
+  readonly #applied = boundedCache<{ content: object; version: string | undefined }>(REMEMBERED);
   /** Namespaces in which a pod is about to be labelled, so that their cut stays until then; ms since the epoch. */
   readonly #cutting = new Map<string, number>();
   /** By namespace, how often its cut was put right since the first time in a minute. */
-  readonly #reopened = new LRUCache<string, number>({ max: REMEMBERED, ttl: 60_000, noUpdateTTL: true });
+  readonly #reopened = boundedCache<number>(REMEMBERED, { ttl: 60_000, noUpdateTTL: true });
   #book: QuestionBook | undefined;
 
   constructor(private readonly sources: NetworkSources) {}

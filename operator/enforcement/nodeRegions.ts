@@ -1,10 +1,10 @@
 // The region of each node as its commitment attests it, never as its label claims; read with its proof once, and again when the ledger says it changed.
-import { LRUCache } from 'lru-cache';
+import { boundedCache } from '../../api/boundedCache.js';
 import type { ChainClient } from '../../chain/client/types.js';
 import { stateKeys, type NodeRecord } from '../../chain/types.js';
 
 /** One reading of a node does for all the pods on it. */
-const READ = { max: 10_000, ttl: 10_000 };
+const READ_MS = 10_000;
 
 interface Answers<T> {
   get(node: string): Promise<T> | undefined;
@@ -24,7 +24,7 @@ function remembered<T>(answers: Answers<T>, node: string, ask: () => Promise<T>)
 
 export class NodeRegions {
   readonly #regions = new Map<string, Promise<string | undefined>>();
-  readonly #records = new LRUCache<string, Promise<NodeRecord | undefined>>(READ);
+  readonly #records = boundedCache<Promise<NodeRecord | undefined>>(10_000, { ttl: READ_MS });
 
   constructor(private readonly client: Pick<ChainClient, 'getState'>) {}
 

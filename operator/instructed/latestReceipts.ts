@@ -1,12 +1,12 @@
 // The newest receipt about each proposal and case, as blocks bring them: of votes, filings, decisions, and of what time brought.
-import { LRUCache } from 'lru-cache';
+import { boundedCache } from '../../api/boundedCache.js';
 import type { ReceiptReference } from '../../api/index.js';
 import type { ReceiptPredicate } from '../../receipts/types.js';
 
 const KINDS = ['Proposal', 'Dispute'];
 
 export class LatestReceipts {
-  readonly #known = new LRUCache<string, ReceiptReference>({ max: 10_000 });
+  readonly #known = boundedCache<ReceiptReference>(10_000);
 
   of(id: string): ReceiptReference | undefined {
     return this.#known.get(id);

@@ -1,5 +1,5 @@
 // Leads the calls of each Service that asks for it where the chain decided, by EndpointSlices: gather → decide → apply. Keys are namespace/name.
-import { LRUCache } from 'lru-cache';
+import { boundedCache } from '../../api/boundedCache.js';
 import { COMMITTED_LABELS } from '../../api/labels.js';
 import type { ChainClient } from '../../chain/client/types.js';
 import type { ChainWriter } from '../ledger/chainWriter.js';
@@ -38,7 +38,7 @@ const TELL_AGAIN_MS = 30 * 60_000;
 export class ServiceReconciler implements Reconciler {
   readonly name = 'Service';
   /** What was last told of a Service, by its uid: the same is not told at every pass. */
-  readonly #told = new LRUCache<string, string>({ max: 10_000, ttl: TOLD_MS });
+  readonly #told = boundedCache<string>(10_000, { ttl: TOLD_MS });
 
   constructor(private readonly sources: ServiceSources) {}
 

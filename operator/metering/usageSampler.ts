@@ -1,5 +1,5 @@
 // Asks the kubelets what runs and what it uses, through the API server's node proxy: for the receipt of a pod's end, and for what runs past the API server.
-import { LRUCache } from 'lru-cache';
+import { boundedCache } from '../../api/boundedCache.js';
 import type { ResourceUsage } from '../../receipts/types.js';
 import { backoffMs } from '../../kube/backoff.js';
 import { describeError } from '../../kube/describeError.js';
@@ -44,7 +44,7 @@ async function askEach(waiting: string[], ask: (node: string) => Promise<void>):
 const proxyTo = (node: string, path: string): string => `/api/v1/nodes/${encodeURIComponent(node)}/proxy/${path}`;
 
 export class UsageSampler {
-  readonly #usage = new LRUCache<string, ResourceUsage>({ max: KEPT });
+  readonly #usage = boundedCache<ResourceUsage>(KEPT);
   readonly #silent = new Map<string, { until: number; failures: number }>();
   #timers: NodeJS.Timeout[] = [];
   #sampling = false;

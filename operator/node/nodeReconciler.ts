@@ -1,5 +1,5 @@
 // Keeps a Node's labels to its commitment, and reports it to the ledger when its readiness, labels or taints change: gather → decide → apply.
-import { LRUCache } from 'lru-cache';
+import { boundedCache } from '../../api/boundedCache.js';
 import type { ChainClient } from '../../chain/client/types.js';
 import { stateKeys, type NodeRecord } from '../../chain/types.js';
 import type { ChainWriter } from '../ledger/chainWriter.js';
@@ -45,9 +45,9 @@ export class NodeReconciler implements Reconciler {
   readonly name = 'Node';
   readonly #version: LedgerVersion;
   /** Nodes of which only that was reported, a moment ago. */
-  readonly #toldOfOthers = new LRUCache<string, true>({ max: 10_000, ttl: APART_MS });
+  readonly #toldOfOthers = boundedCache<true>(10_000, { ttl: APART_MS });
   /** How often each node was reported, since the first time. */
-  readonly #reports = new LRUCache<string, number>({ max: 10_000, ttl: APART_MS, noUpdateTTL: true });
+  readonly #reports = boundedCache<number>(10_000, { ttl: APART_MS, noUpdateTTL: true });
 
   constructor(private readonly sources: NodeSources) {
     this.#version = new LedgerVersion(sources.client);

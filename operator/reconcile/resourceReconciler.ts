@@ -1,9 +1,9 @@
 // One pass over a custom resource: gather → decide → apply → report → status. A quiet pass says why and leaves no receipt (docs/adr/0004).
+import { boundedCache } from '../../api/boundedCache.js';
 import { setCondition, type ConditionInput } from '../../api/conditions.js';
 import type { Condition, ReceiptReference, Resource } from '../../api/index.js';
 import { cutText } from '../../receipts/write/buildStatement.js';
 import type { RefusalMemory, Refused } from '../ledger/refusalMemory.js';
-import { boundedCache } from '../runtime/boundedCache.js';
 import type { PassResult, Reconciler } from '../runtime/controller.js';
 import type { EventInput, EventRecorder } from '../runtime/eventRecorder.js';
 import type { Informer } from '../../kube/informer.js';

@@ -1,6 +1,6 @@
 // Records events (events.k8s.io/v1) about objects; the same one again becomes a series instead of another event. Best effort: it never fails a pass.
 import { randomBytes } from 'node:crypto';
-import { LRUCache } from 'lru-cache';
+import { boundedCache } from '../../api/boundedCache.js';
 import { describeError } from '../../kube/describeError.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
 import { isKubeError } from '../../kube/kubeError.js';
@@ -37,7 +37,7 @@ function cut(note: string): string {
 const microTime = () => new Date().toISOString().replace('Z', '000Z');
 
 export class EventRecorder {
-  readonly #recorded = new LRUCache<string, Recorded>({ max: 4_096, ttl: SERIES_MS });
+  readonly #recorded = boundedCache<Recorded>(4_096, { ttl: SERIES_MS });
 
   constructor(
     private readonly api: KubeApi,

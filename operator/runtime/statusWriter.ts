@@ -1,7 +1,7 @@
 // Writes status through its subresource, only when it differs, and remembers what it wrote so that a status edited by others is noticed.
 import { isDeepStrictEqual } from 'node:util';
+import { boundedCache } from '../../api/boundedCache.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
-import { boundedCache } from './boundedCache.js';
 import type { KubeObject, ResourceType } from '../../kube/kubeObject.js';
 
 type WithStatus = KubeObject & { status?: object };

@@ -1,5 +1,5 @@
 // What many pods need in the same moment is read once: a thousand replicas with the same hundred claims would otherwise keep the API server, and with it everybody's pods, busy.
-import { LRUCache } from 'lru-cache';
+import { boundedCache } from '../../api/boundedCache.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
 import { RESOURCES } from '../../kube/kubeObject.js';
 
@@ -9,7 +9,7 @@ const MOST = 10_000;
 
 /** Single objects alone; which volumes are free has to be known anew each time. What cannot be read is asked for again. */
 export function readTogether(api: Pick<KubeApi, 'get'>): Pick<KubeApi, 'get'> {
-  const recent = new LRUCache<string, Promise<unknown>>({ max: MOST, ttl: MOMENT_MS, ttlAutopurge: true });
+  const recent = boundedCache<Promise<unknown>>(MOST, { ttl: MOMENT_MS, ttlAutopurge: true });
   return {
     get<T>(path: string) {
       if (path === RESOURCES.PersistentVolume.collection) return api.get<T>(path);

@@ -1,5 +1,5 @@
 // The scheduler: asks the chain for a placement, believes it only when proved, binds, and reports what becomes of the pod. Keys are pod uids.
-import { LRUCache } from 'lru-cache';
+import { boundedCache } from '../../api/boundedCache.js';
 import { Gate } from '../../api/gate.js';
 import { legacyPodSpecHash, podSpecHash } from '../../chain/client/podSpecHash.js';
 import type { ChainClient, FinalisedResult } from '../../chain/client/types.js';
@@ -11,7 +11,6 @@ import { cutText } from '../../receipts/write/buildStatement.js';
 import type { NodeRegions } from '../enforcement/nodeRegions.js';
 import type { ChainWriter } from '../ledger/chainWriter.js';
 import { LedgerVersion } from '../ledger/ledgerVersion.js';
-import { boundedCache } from '../runtime/boundedCache.js';
 import type { PassResult, Reconciler } from '../runtime/controller.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
 import { isKubeError } from '../../kube/kubeError.js';
@@ -86,7 +85,7 @@ export class SchedulerReconciler implements Reconciler {
   readonly name = 'Scheduler';
   readonly #bindings = new Gate(BINDINGS_AT_ONCE);
   readonly #memory = boundedCache<Memory>(50_000);
-  readonly #takenVolumes = new LRUCache<string, string>({ max: 10_000, ttl: TAKEN_MS });
+  readonly #takenVolumes = boundedCache<string>(10_000, { ttl: TAKEN_MS });
   /** From where they are looked for before a pod is placed. */
   readonly #volumes: Pick<KubeApi, 'get'>;
   readonly #version: LedgerVersion;
