@@ -62,6 +62,15 @@ describe('Cosigner', () => {
     expect([dueAt(0), dueAt(2), dueAt(5)]).toEqual([[9_000, 11_000, 13_000, 20_000], [13_000, 20_000], [20_000]]);
   });
 
+  it('cosigns beats with the next 10 s, or with whatever else comes before', () => {
+    const [a] = cosigners() as [Cosigner];
+    const [beat, verdict] = ['node.beat', 'admission.verdict'].map((operationType) => JSON.stringify({ predicate: { operationType } })) as [string, string];
+    const blocks: [time: number, statements: string[]][] = [[9_000, [beat]], [11_000, []], [13_000, [beat]], [15_000, []], [17_000, [beat, verdict]], [17_500, [verdict]], [19_000, [beat]]];
+    let logSize = 0;
+    const cosigned = blocks.flatMap(([time, statements], i) => a.committed({ ...header(i + 1, time), logSize: (logSize += statements.length) }, set, statements)?.logSize ?? []);
+    expect(cosigned).toEqual([1, 4, 6]);
+  });
+
   it('keeps the published head when a newer one lacks cosigners', () => {
     const all = cosigners();
     const exchange = (height: number, time: number, members: Cosigner[]) => {

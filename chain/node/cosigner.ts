@@ -3,10 +3,11 @@ import { checkpointText, checkpointVerifiers, logSignatureLine, validatorCosigna
 import { formatNote, NoteError, openNote, type NoteVerifier } from '../../receipts/log/signedNote.js';
 import { quorum } from '../../receipts/quorum.js';
 import type { BlockHeader, ValidatorSet } from '../../receipts/types.js';
+import { mayBeHeld } from '../holding.js';
 import { indexIn } from './indexIn.js';
 
 const SECOND_MS = 1_000;
-/** A log that stands still is cosigned so often, so that its checkpoint shows that somebody looks after it, and a validator that came back has one. */
+/** A log that stands still, or grows only by who was heard when, is cosigned so often, so that its checkpoint shows that somebody looks after it, and a validator that came back has one. */
 const ANYWAY_MS = 10_000;
 /** Heads for which cosignatures are gathered at a time, those that a newer one replaced too: how late a line comes is measured. */
 const KEPT_HEADS = 8;
@@ -66,12 +67,13 @@ export class Cosigner {
     return this.#note.text;
   }
 
-  /** A block became final; `set` signed it. The own cosignature, to be sent to the others, where one is due. */
-  committed(header: BlockHeader, set: ValidatorSet): Cosignature | undefined {
+  /** A block became final; `set` signed it, `statements` are its receipts. The own cosignature, to be sent to the others, where one is due. */
+  committed(header: BlockHeader, set: ValidatorSet, statements: string[] = []): Cosignature | undefined {
     const { timestamp, logSize } = this.last;
     const starts = (ms: number) => Math.floor(header.timestamp / ms) > Math.floor(timestamp / ms);
     // The same on all validators: by block time, and by what the log was when a second last began.
-    const due = starts(SECOND_MS) && (header.logSize > logSize || starts(ANYWAY_MS));
+    const routine = mayBeHeld({ statements }, { beats: true }) ? statements.length : 0;
+    const due = starts(SECOND_MS) && (header.logSize - routine > logSize || starts(ANYWAY_MS));
     this.last = { timestamp: header.timestamp, logSize: starts(SECOND_MS) ? header.logSize : logSize };
     if (!due) return undefined;
     const { chainId, ed25519 } = this.identity;

@@ -53,6 +53,17 @@ describe('duties of a validator', () => {
     await chain.store.close();
   });
 
+  it('are fewer reports while all sign every block, and none is left out for that', async () => {
+    const { chain, block, meters } = await setUp();
+    const credited: number[] = [];
+    for (let i = 0; i < 50; i++) if ((await block(100, [0, 1, 2, 3])).some(({ code }) => code === 'Credited')) credited.push(meters()[0]!.rounds);
+    expect(credited).toEqual([31]);
+    await block(100);
+    for (let i = 0; i < 6; i++) await block(100, [0, 1, 2, 3]);
+    expect(meters().map(({ rounds }) => rounds).sort()).toEqual([54, 55, 55, 55]);
+    await chain.store.close();
+  });
+
   it.each([1, 2])('are reported under protocol version %i with their headers only where it needs them', async (protocol) => {
     const { chain, block, sent } = await setUp(true, { protocol });
     const reports = () => sent.map((raw) => (JSON.parse(raw) as SignedTransaction<'participation.report'>).body).filter(({ type }) => type === 'participation.report');

@@ -17,6 +17,8 @@ type Certified = Payloads['participation.report']['certificates'][number];
 const MAX_CERTIFICATES = 32;
 /** Heights. Everybody verifies each certificate that is not its own while it executes a block, about 0.5 ms, and pods wait for that block: little, often. */
 const [SHORTEST_TURN, LONGEST_TURN] = [4, 8];
+/** Certificates with the seals of all, as at rest, are everybody's own: so many wait for each other. */
+const GATHERED = 24;
 /** Heights kept clear of the oldest that is still credited, for the way into a block. */
 const MARGIN = 100;
 /** Blocks until a report that was not executed is of no use. */
@@ -49,6 +51,7 @@ export class DutyReporter {
     if (turn === this.#turn) return;
     this.#turn = turn;
     const found = isOwn ? this.#uncredited() : [];
+    if (found.length < GATHERED && found.every(({ certificate }) => this.#isOfAll(certificate))) return;
     for (let at = 0; at < found.length; at += MAX_CERTIFICATES) await this.#send('participation.report', { certificates: found.slice(at, at + MAX_CERTIFICATES) });
   }
 
@@ -68,6 +71,11 @@ export class DutyReporter {
     }
     this.#doneBelow = found[0]?.certificate.height ?? height;
     return found;
+  }
+
+  #isOfAll(certificate: Certified['certificate']): boolean {
+    const { length } = this.chain.setAt(certificate.height).set.validators;
+    return certificate.round === 0 && signersOf(certificate, length)?.length === length;
   }
 
   async #send<T extends 'node.heartbeat' | 'participation.report'>(type: T, payload: Payloads[T]): Promise<void> {

@@ -380,7 +380,7 @@ export class Validator {
     }
     // Before the cosigner takes what others sent of this block already: it asks when the block was durable.
     this.#reports.committed(executed, isPast);
-    const cosignature = this.#cosigner.committed(block.header, this.#chain.setAt(height).set);
+    const cosignature = this.#cosigner.committed(block.header, this.#chain.setAt(height).set, execution.statements);
     if (cosignature) this.#mesh.broadcast('bulk', encodePeerMessage('cosignature', cosignature));
     this.#progressAt = Date.now();
     this.#followSets();
