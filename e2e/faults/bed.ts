@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { homeFiles, type Address, type NodeFile } from '../../chain/node/config.js';
-import { validatorEnvironment } from '../../chain/node/testing/config.js';
+import { chartEnvironment } from '../../chain/node/testing/config.js';
 import type { Genesis } from '../../chain/types.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
 import { kubeApiFromFile } from '../../kube/kubeApiFromFile.js';
@@ -217,14 +217,14 @@ export class Bed {
 
   #validator(index: number): Program {
     const name = validatorName(index);
-    return { name, log: this.layout.logFile(name), arguments: [this.layout.program('cli/bpci.js'), 'start', '--home', this.home(index)], launcher: this.network?.launcher(index) ?? [], environment: validatorEnvironment() };
+    return { name, log: this.layout.logFile(name), arguments: [this.layout.program('cli/bpci.js'), 'start', '--home', this.home(index)], launcher: this.network?.launcher(index) ?? [], environment: chartEnvironment() };
   }
 
   #relay(index: number): Program {
     const name = RELAYS[index]!;
     const flags = { '--genesis': this.layout.genesis, '--data-dir': path.join(this.stateDir, name), '--name': name, '--api-port': String(RELAY_PORTS.api + index), '--metrics-port': String(RELAY_PORTS.metrics + index) };
     const command = [this.layout.program('cli/bpci.js'), 'relay', ...this.layout.endpoints.flatMap((endpoint) => ['--from', endpoint])];
-    return { name, log: this.layout.logFile(name), arguments: withFlags(command, flags), environment: validatorEnvironment() };
+    return { name, log: this.layout.logFile(name), arguments: withFlags(command, flags), environment: chartEnvironment() };
   }
 
   #programs(): Program[] {
@@ -247,7 +247,7 @@ export class Bed {
       ...OPERATORS.map((name, i) => replica('operator', name, { '--metrics-port': String(REPLICA_PORTS + 21 + i) })),
       named('node-agent'),
       named('traffic-light'),
-    ];
+    ].map((program) => ({ ...program, environment: chartEnvironment() }));
   }
 }
 

@@ -1,4 +1,4 @@
-// The environment of validators that tests and benchmarks start.
+// The environment of validators and other programs that tests and benchmarks start.
 
-/** The caller's, with what the chart sets (docs/consensus-performance.md#memory). */
-export const validatorEnvironment = (): NodeJS.ProcessEnv => ({ MALLOC_MMAP_THRESHOLD_: '131072', ...process.env });
+/** The caller's, with what the chart sets (docs/faults.md#idle-cost). */
+export const chartEnvironment = (): NodeJS.ProcessEnv => ({ MALLOC_MMAP_THRESHOLD_: '32768', ...process.env });

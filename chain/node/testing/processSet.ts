@@ -6,7 +6,7 @@ import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Genesis } from '../../types.js';
 import type { NodeStatus } from '../api/context.js';
-import { validatorEnvironment } from './config.js';
+import { chartEnvironment } from './config.js';
 import { freePorts } from './freePorts.js';
 
 const here = path.dirname(fileURLToPath(import.meta.url));
@@ -88,7 +88,7 @@ export class ProcessSet {
   startWith(nodeFlags: readonly string[], ...indices: number[]): void {
     for (const index of indices) {
       const log = openSync(this.logFile(index), 'w');
-      this.#children.set(index, spawn(process.execPath, [...nodeFlags, BPCI, 'start', '--home', this.home(index)], { stdio: ['ignore', log, log], env: validatorEnvironment() }));
+      this.#children.set(index, spawn(process.execPath, [...nodeFlags, BPCI, 'start', '--home', this.home(index)], { stdio: ['ignore', log, log], env: chartEnvironment() }));
       closeSync(log);
     }
   }

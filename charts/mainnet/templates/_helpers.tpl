@@ -126,6 +126,11 @@ livenessProbe:
   failureThreshold: 6
 {{- end }}
 
+{{/* An item of env. glibc gives buffers from this size on back when they are freed (docs/faults.md#idle-cost). */}}
+{{- define "mainnet.malloc" -}}
+{ name: MALLOC_MMAP_THRESHOLD_, value: "32768" }
+{{- end }}
+
 {{/* {root, values, component, affinity}: where pods may run. Those of a component that is named are kept apart; affinity: what the chart itself asks for otherwise */}}
 {{- define "mainnet.placement" -}}
 {{- with .root.Values.image.pullSecrets }}

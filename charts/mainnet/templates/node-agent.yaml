@@ -40,6 +40,8 @@ spec:
         - name: node-agent
           image: {{ include "mainnet.image" . }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
+          env:
+            - {{ include "mainnet.malloc" . }}
           command: [/usr/bin/node, /app/dist/cli/enc-cluster.js, agent]
           args:
             - --chain-endpoints={{ include "mainnet.endpoints" . }}
@@ -127,6 +129,7 @@ spec:
             - --keep-back={{ $tpm.resource }}
             {{- end }}
           env:
+            - {{ include "mainnet.malloc" . }}
             - name: NODE_NAME
               valueFrom: { fieldRef: { fieldPath: spec.nodeName } }
           resources:

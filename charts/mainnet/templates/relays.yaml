@@ -51,8 +51,7 @@ spec:
             - --from={{ . }}
             {{- end }}
           env:
-            # As for validators.
-            - { name: MALLOC_MMAP_THRESHOLD_, value: "131072" }
+            - {{ include "mainnet.malloc" . }}
             - name: POD_NAME
               valueFrom: { fieldRef: { fieldPath: metadata.name } }
           ports:

@@ -36,6 +36,8 @@ spec:
         - name: resolver
           image: {{ include "mainnet.image" . }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
+          env:
+            - {{ include "mainnet.malloc" . }}
           command: [/usr/bin/node, /app/dist/cli/enc-cluster.js, resolver]
           args:
             - --chain-endpoints={{ include "mainnet.endpoints" . }}

@@ -57,8 +57,7 @@ spec:
             - --retain-blocks={{ . }}
             {{- end }}
           env:
-            # glibc gives large buffers back when they are freed (docs/consensus-performance.md#memory).
-            - { name: MALLOC_MMAP_THRESHOLD_, value: "131072" }
+            - {{ include "mainnet.malloc" . }}
           ports:
             - { name: api, containerPort: {{ .Values.ports.api }} }
             - { name: metrics, containerPort: {{ .Values.ports.metrics }} }

@@ -40,6 +40,8 @@ spec:
         - name: webhooks
           image: {{ include "mainnet.image" . }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
+          env:
+            - {{ include "mainnet.malloc" . }}
           command: [/usr/bin/node, /app/dist/cli/enc-cluster.js, webhooks]
           args:
             - --chain-endpoints={{ include "mainnet.endpoints" . }}
