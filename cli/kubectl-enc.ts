@@ -19,6 +19,7 @@ import { addReplayCommand } from './enc/replayCommand.js';
 import { addReportCommand } from './enc/reportCommand.js';
 import { addStatusCommand } from './enc/statusCommand.js';
 import { addTestCommand } from './enc/testCommand.js';
+import { addValidatorChangesCommand } from './enc/validatorChangesCommand.js';
 import { addVerifyCommand } from './enc/verifyCommand.js';
 import { print, runProgram } from './runProgram.js';
 
@@ -29,7 +30,7 @@ function encCommand(): Command {
     for (const one of add) one(program, print);
   };
   group('Look:', addStatusCommand, addExplainCommand, addAccountsCommand);
-  group('Receipts:', addReceiptsCommand, addVerifyCommand, addHistoryCommand, addReplayCommand, addReportCommand, addErasureCommands);
+  group('Receipts:', addReceiptsCommand, addVerifyCommand, addHistoryCommand, addReplayCommand, addReportCommand, addValidatorChangesCommand, addErasureCommands);
   group('Policies and exceptions:', addTestCommand, addDiffPolicyCommand, addExceptionCommand, addBreakGlassCommand);
   group('Agreements, votes and disputes:', addAgreementCommand, addProposalCommands, addDisputeCommands);
   program.commandsGroup('Help:').helpCommand('help [command]', 'display help for command');

@@ -1,7 +1,7 @@
 // The verifying client: one object through which programs read and write the chain, believing no single validator.
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { PolicySet } from '../../policy/types.js';
-import type { BlockHeader, ReceiptBundle } from '../../receipts/types.js';
+import type { BlockHeader, ReceiptBundle, SetStep } from '../../receipts/types.js';
 import type { HistoryRange } from '../../receipts/verify/verifyHistory.js';
 import type { FinalisedBlock, Genesis, Payloads, TransactionType } from '../types.js';
 import { Validators } from './askValidators.js';
@@ -121,6 +121,10 @@ class VerifyingChainClient implements ChainClient {
 
   head(): BlockHeader {
     return this.#chain.head;
+  }
+
+  validatorChanges(): SetStep[] {
+    return [...this.#chain.sets.steps];
   }
 
   async headerAt(height: number): Promise<BlockHeader> {

@@ -1,6 +1,6 @@
 // What a program may ask of the chain without trusting any validator: every answer is checked against a certificate before it is returned.
 import type { PolicySet } from '../../policy/types.js';
-import type { BlockHeader, ReceiptBundle, Statement } from '../../receipts/types.js';
+import type { BlockHeader, ReceiptBundle, SetStep, Statement } from '../../receipts/types.js';
 import type { HistoryRange } from '../../receipts/verify/verifyHistory.js';
 import type { SavedHistory } from '../../receipts/verify/verifySavedHistory.js';
 import type { Acknowledgement, FinalisedBlock, Payloads, TransactionResult, TransactionType } from '../types.js';
@@ -46,6 +46,8 @@ export interface ChainClient {
   stop(): Promise<void>;
   /** Latest verified header. */
   head(): BlockHeader;
+  /** The verified steps from the genesis' validator set to that of the head, the earliest first. */
+  validatorChanges(): SetStep[];
   /** That of a final height, verified. */
   headerAt(height: number): Promise<BlockHeader>;
   /** Signs, sends to the validators in parallel, resolves on f+1 valid acknowledgements. Nothing is sent with no key configured: ChainError 'NoKey'. */

@@ -104,11 +104,15 @@ describe('a set that changes', () => {
     const client = createChainClient({ endpoints: [0, 1, 2, 4].map((i) => set.endpoint(i)), genesis: set.genesis });
     await client.start();
     const { height } = client.head();
+    const changes = client.validatorChanges();
+    expect(changes.map(({ set: { validators } }) => validators.length)).toEqual([5, 4]);
     await until('the client to see new blocks', async () => client.head().height > height);
     await client.stop();
     const last = acknowledged.at(-1)!;
     const bundle = await set.get<ReceiptBundle>(4, `/v1/receipts/${last.id}`);
     expect(verifyReceipt(bundle, { chainId: 'test-net', validatorSet: set.genesis.validatorSet })).toMatchObject({ ok: true });
+    const trust = { chainId: 'test-net', validatorSet: set.genesis.validatorSet, changes };
+    for (const { id } of [acknowledged[0]!, acknowledged[acknowledged.length >> 1]!, last]) expect(verifyReceipt(await set.get<ReceiptBundle>(0, `/v1/receipts/${id}`), trust)).toMatchObject({ ok: true });
     expect(bpci('replay', '--home', set.home(4))).toMatchObject({ code: 0 });
   });
 });

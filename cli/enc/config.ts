@@ -12,6 +12,7 @@ export interface ChainFlags {
   genesis?: string;
   /** A file that is checked without a network. */
   offline?: string;
+  validatorChanges?: string;
 }
 export interface ChainSettings {
   endpoints: string[];
@@ -58,6 +59,13 @@ export function readGenesis(flags: ChainFlags, surroundings: Surroundings = here
   if (typeof genesis?.chainId !== 'string' || !Array.isArray(genesis.validatorSet?.validators))
     throw new CliError(`${flag} ${file}: is not a genesis document: it has no chainId or no validatorSet.validators`);
   return genesis as Genesis;
+}
+
+/** Of the trusted changes of the validator set, with the flag or variable that names it. */
+export function validatorChangesFile({ validatorChanges }: ChainFlags, { environment }: Surroundings = here()): [flag: string, file: string] | undefined {
+  if (validatorChanges !== undefined) return ['--validator-changes', validatorChanges];
+  const file = environment['ENC_VALIDATOR_CHANGES'];
+  return file ? ['ENC_VALIDATOR_CHANGES', file] : undefined;
 }
 
 /** API addresses of the validators of a local network, from their homes. */

@@ -1,7 +1,5 @@
 // kubectl enc history: all operations on an object, in a namespace or by an account between two blocks, proved to be all of them.
-import { writeFileSync } from 'node:fs';
 import { type Command, InvalidArgumentError } from 'commander';
-import { writeFault } from '../../api/textFile.js';
 import type { Genesis } from '../../chain/types.js';
 import type { ProvedHistory } from '../../chain/client/types.js';
 import { accountScope, namespaceScope, objectScope } from '../../receipts/history.js';
@@ -12,8 +10,9 @@ import { oneLine, timeOf } from '../bpci/table.js';
 import { inputName, readJsonInput } from '../readInput.js';
 import { isNamespace, isObject, showObject } from './objectKinds.js';
 import { objectNamed } from './objectNamed.js';
-import { chainOptions, clusterOptions, outputOption, type CommonFlags, type Print } from './options.js';
+import { clusterOptions, outputOption, trustOptions, type CommonFlags, type Print } from './options.js';
 import { receiptTable } from './receiptTable.js';
+import { saveJson } from './saveJson.js';
 import { genesisTrust, trustCure, type TrustFlags } from './trust.js';
 import { withChain, type OpenChain } from './withChain.js';
 
@@ -47,11 +46,11 @@ export function addHistoryCommand(program: Command, print: Print): void {
     .option('--to <height>', 'last block (default: the newest)', heightOf)
     .option('--save <file>', 'also save the proof, to be verified with --offline')
     .option('--offline <file>', 'a saved history; nothing is asked of any validator');
-  outputOption(clusterOptions(chainOptions(command))).action(async (flags: Flags) => {
+  outputOption(clusterOptions(trustOptions(command))).action(async (flags: Flags) => {
     if (flags.offline !== undefined) return print(historyText(savedHistory(flags, flags.offline), flags));
     const scope = await scopeOf(flags);
     const history = await withChain(flags, (chain) => askHistory(chain, flags, scope));
-    if (flags.save !== undefined) saveHistory(flags.save, history.saved);
+    if (flags.save !== undefined) saveJson(flags.save, history.saved);
     print([historyText(history, flags), ...(flags.save === undefined || flags.output === 'json' ? [] : [`saved; try: kubectl enc history --offline ${flags.save} --genesis genesis.json`])].join('\n'));
   });
 }
@@ -70,15 +69,6 @@ export function readHistory(flags: TrustFlags, file: string): KnownHistory {
   if (!verdict.ok) throw new CliError(`not proved: ${inputName(file)}: ${verdict.message}${trustCure(verdict.code)}`, 1);
   if (!isScope(verdict.saved.scope)) throw new CliError(`not proved: ${inputName(file)}: it is of "${verdict.saved.scope}", which no receipt can be of`, 1);
   return { ...verdict, protocol };
-}
-
-/** Throws CliError. */
-export function saveHistory(file: string, saved: SavedHistory): void {
-  try {
-    writeFileSync(file, `${JSON.stringify(saved)}\n`);
-  } catch (cause) {
-    throw new CliError(`--save ${file}: ${writeFault(cause)}`, 2, { cause });
-  }
 }
 
 async function askHistory({ client, genesis: { protocol } }: OpenChain, flags: Flags, scope: string): Promise<KnownHistory> {

@@ -13,9 +13,10 @@ import { CliError } from '../bpci/cliError.js';
 import { utcTime } from '../bpci/flags.js';
 import { oneLine, timeOf } from '../bpci/table.js';
 import { inputName } from '../readInput.js';
-import { periodOf, readHistory, saveHistory } from './historyCommand.js';
-import { chainOptions, type CommonFlags, type Print } from './options.js';
+import { periodOf, readHistory } from './historyCommand.js';
+import { trustOptions, type CommonFlags, type Print } from './options.js';
 import { mustVerify } from './readReceipts.js';
+import { saveJson } from './saveJson.js';
 import { withChain, type OpenChain } from './withChain.js';
 
 interface Flags extends CommonFlags {
@@ -41,7 +42,7 @@ export function addReportCommand(program: Command, print: Print): void {
     .option('--from <time>', 'first day or time, UTC (default: that of the first receipt)', utcTime)
     .option('--to <time>', 'end of the period, which is not in it (default: now)', utcTime)
     .option('--out <folder>', 'where assessment-results.json, report.html, history.json and receipts/ go (default: compliance-report)');
-  chainOptions(command).action(async (flags: Flags) => {
+  trustOptions(command).action(async (flags: Flags) => {
     if (flags.offline !== undefined) return print(workedOutAgain(flags, flags.offline));
     if (!isAsked(flags)) throw new CliError('report: name the tenant with --in NAMESPACE');
     print(await withChain(flags, (chain) => writeReport(chain, flags)));
@@ -111,7 +112,7 @@ async function writeReport(chain: OpenChain, { in: namespace, agreement, from = 
   const ids = new Set(findings.flatMap(({ evidence }) => evidence.map(({ receiptId }) => receiptId)));
   makeRoom(out, client.chainId, scope, ids);
   mkdirSync(path.join(out, 'receipts'), { recursive: true });
-  saveHistory(path.join(out, HISTORY_FILE), history);
+  saveJson(path.join(out, HISTORY_FILE), history);
   await saveReceipts(chain, ids, out);
   writeFileSync(path.join(out, 'assessment-results.json'), `${JSON.stringify(oscalReport(header, findings), null, 2)}\n`);
   writeFileSync(path.join(out, 'report.html'), htmlReport(header, findings));

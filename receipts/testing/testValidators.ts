@@ -6,7 +6,7 @@ import { sha256 } from '../../crypto/hash.js';
 import { buildCertificate } from '../certificates.js';
 import { commitSealMessage, type CommitSeal } from '../commitSeal.js';
 import { headerHash } from '../headerHash.js';
-import type { BlockHeader, Certificate, ValidatorSet } from '../types.js';
+import type { BlockHeader, Certificate, SetStep, ValidatorSet } from '../types.js';
 import { validatorsHash } from '../validatorSet.js';
 
 export interface TestValidators {
@@ -53,4 +53,10 @@ export function testSeals({ blsKeys }: TestValidators, header: BlockHeader, roun
 export function testCertificate(validators: TestValidators, header: BlockHeader, signers: number[], round = 0): Certificate {
   const block = { height: header.height, round, blockHash: headerHash(header) };
   return buildCertificate(block, validators.set.validators.length, testSeals(validators, header, round, signers));
+}
+
+/** By which three of `from` hand the chain to `set`, after the block that `last` describes. */
+export function testStep(from: TestValidators, set: ValidatorSet, last: Partial<BlockHeader>): SetStep {
+  const header = testHeader(from.set, { ...last, nextValidatorsHash: validatorsHash(set) });
+  return { header, certificate: testCertificate(from, header, [0, 1, 2]), set };
 }

@@ -10,7 +10,8 @@ import { testBundles, testFacts } from '../testing/testReceipts.js';
 import { testCertificate, testHeader, testValidators } from '../testing/testValidators.js';
 import { PAYLOAD_TYPE, type ReceiptBundle } from '../types.js';
 import { MAX_BUNDLE_BYTES, readBundle } from './readBundle.js';
-import { verifyReceipt, type ReceiptFaultCode, type Trust } from './verifyReceipt.js';
+import type { Trust } from './trust.js';
+import { verifyReceipt, type ReceiptFaultCode } from './verifyReceipt.js';
 
 const validators = testValidators(4);
 const trust = { chainId: 'enc-test', validatorSet: validators.set };

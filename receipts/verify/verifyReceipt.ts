@@ -2,23 +2,16 @@
 import { canonicalJson } from '../../crypto/canonicalJson.js';
 import { fromBase64, fromHex, fromUtf8, toHex } from '../../crypto/encoding.js';
 import { parseJson } from '../../crypto/parseJson.js';
-import { verifyCertificate, type CertificateFaultCode } from '../certificates.js';
 import { verifyEnvelope } from '../dsse.js';
 import { rootFromInclusion } from '../merkle/inclusionProof.js';
 import { leafHash } from '../merkle/treeHash.js';
 import { bundleShape, statementShape } from '../receiptShapes.js';
 import { faultOf } from '../shape.js';
 import type { BlockHeader, InclusionProof, ReceiptBundle, ReceiptPredicate, Statement, ValidatorSet } from '../types.js';
-import { followSteps } from '../setSteps.js';
 import { validatorsHash } from '../validatorSet.js';
+import { trustedSets, verifyTrusted, type Trust, type TrustFaultCode } from './trust.js';
 
-/** `validatorSet` is the set of the receipt's height or, with the steps in the receipt, of any earlier one; from a source the verifier trusts, and has passed checkValidatorSet. */
-export interface Trust {
-  chainId: string;
-  validatorSet: ValidatorSet;
-}
-
-export type ReceiptFaultCode = CertificateFaultCode | 'BadStatement' | 'WrongTime' | 'NotInLog' | 'BadEnvelope' | 'UnknownKey';
+export type ReceiptFaultCode = TrustFaultCode | 'BadStatement' | 'WrongTime' | 'NotInLog' | 'BadEnvelope' | 'UnknownKey';
 
 export interface VerifiedReceipt {
   ok: true;
@@ -30,7 +23,7 @@ export interface VerifiedReceipt {
   round: number;
   /** That signed the block's height. */
   set: ValidatorSet;
-  /** Of the set since the trusted one, by the steps in the receipt that lead on from it; others prove nothing. */
+  /** Of the set since the trusted one, by the trusted steps and those in the receipt that lead on from them; others prove nothing. */
   changes: number;
   /** Indices in it of the validators that finalised the block, and of those that signed this copy of the receipt: the set's, then all others known by the steps. */
   signers: number[];
@@ -57,11 +50,11 @@ export function verifyReceipt(bundle: ReceiptBundle, trust: Trust): VerifiedRece
   const fault = checkPlace(statement.predicate, header, trust) ?? checkCarriedSet(bundle) ?? checkInclusion(payload!, inclusion, header);
   if (fault) return fault;
 
-  const { sets, fault: badStep } = followSteps(trust.chainId, trust.validatorSet, bundle.steps ?? []);
+  const { sets, fault: badStep } = trustedSets(trust, bundle.steps ?? []);
   if (badStep !== undefined) return refuse('WrongValidators', badStep);
-  const { set } = sets.findLast(({ since }) => since <= header.height)!;
-  const certified = verifyCertificate(trust.chainId, set, header, certificate);
+  const certified = verifyTrusted(trust, sets, header, certificate);
   if (!certified.ok) return certified;
+  const { set } = certified;
   const servers = [...set.validators, ...sets.flatMap((one) => (one.set === set ? [] : one.set.validators))];
   const signed = verifyEnvelope(
     envelope,

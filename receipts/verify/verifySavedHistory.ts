@@ -1,13 +1,12 @@
 // A history that is kept in a file: all receipts of a scope between two heights, and what proves to whoever trusts the genesis that none is missing. In parts, for a long one does not fit an answer.
 import { verifyStateProof, type StateProof } from '../../crypto/stateProof.js';
-import { verifyCertificate, type CertificateFaultCode } from '../certificates.js';
 import { blockHeaderShape, certificateShape, chainIdShape } from '../chainShapes.js';
 import { EMPTY_HISTORY, historyKey, type HistoryRecord } from '../history.js';
-import { followSteps, MAX_SET_STEPS, setStepShape } from '../setSteps.js';
+import { MAX_SET_STEPS, setStepShape } from '../setSteps.js';
 import { array, faultOf, integer, json, literal, nullable, object, text, type Shape } from '../shape.js';
 import type { BlockHeader, Certificate, SetStep, Statement } from '../types.js';
+import { trustedSets, verifyTrusted, type Trust, type TrustFaultCode } from './trust.js';
 import { historyAnswerMembers, verifyHistory, type HistoryAnswer, type HistoryRange } from './verifyHistory.js';
-import type { Trust } from './verifyReceipt.js';
 
 /** What a validator answers: `value` is the scope's record as text, proved by `proof` under the header's state root. */
 export interface ProvedAnswer extends HistoryAnswer {
@@ -68,7 +67,7 @@ function endOf({ statements, later }: HistoryAnswer, to: number): number {
 /** Whether it is a statement at all is checked with all others. */
 const heightIn = (statement: string): number => Number(/"blockHeight":(\d{1,16}),/.exec(statement)?.[1]);
 
-export type SavedHistoryVerdict = { ok: true; saved: SavedHistory; statements: Statement[] } | { ok: false; /** Where chain or certificate are at fault. */ code?: CertificateFaultCode; message: string };
+export type SavedHistoryVerdict = { ok: true; saved: SavedHistory; statements: Statement[] } | { ok: false; /** Where chain or certificate are at fault. */ code?: TrustFaultCode; message: string };
 
 /** `trust` as for a receipt. Believes nothing in the file that the trusted set does not bear out. */
 export function verifySavedHistory(value: unknown, trust: Trust): SavedHistoryVerdict {
@@ -76,13 +75,12 @@ export function verifySavedHistory(value: unknown, trust: Trust): SavedHistoryVe
   if (malformed !== undefined) return refuse(malformed);
   const saved = value as SavedHistory;
   if (saved.chainId !== trust.chainId) return { ...refuse(`the history is of chain "${saved.chainId}", expected "${trust.chainId}"`), code: 'WrongChain' };
-  const { sets, fault } = followSteps(trust.chainId, trust.validatorSet, saved.steps);
+  const { sets, fault } = trustedSets(trust, saved.steps);
   if (fault !== undefined) return refuse(fault);
   const found: Statement[][] = [];
   let { from } = saved;
   for (const part of saved.parts) {
-    const { set } = sets.findLast(({ since }) => since <= part.header.height)!;
-    const certified = verifyCertificate(trust.chainId, set, part.header, part.certificate);
+    const certified = verifyTrusted(trust, sets, part.header, part.certificate);
     if (!certified.ok) return certified;
     const verdict = verifyPart(part, { ...saved, from });
     if (!verdict.ok) return verdict;
