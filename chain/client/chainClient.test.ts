@@ -1,6 +1,5 @@
 // The client goes on while validators are down, slow or broken, and says who is missing when it cannot.
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { testStep, testValidators } from '../../receipts/testing/testValidators.js';
 import { silentLogger } from './clientLogger.js';
 import type { Fault } from './testing/fakeValidator.js';
 import { FakeNetwork } from './testing/network.js';
@@ -35,14 +34,6 @@ describe('faults of validators', () => {
     await starting;
     await Promise.all(network.validators.slice(1).map((validator) => validator.stop()));
     await expect(network.client({ timing: { startMs: 200 } }).start()).rejects.toThrow(code('Unreachable', new RegExp(`^fewer than 2 validators answered .*${late[0]!.url}`)));
-  });
-
-  it('knows of validators who came and left again, though the head does not show them and one keeps quiet about their leaving', async () => {
-    const [staying, passing] = [network.chain.validators, testValidators(4, 67, 5)];
-    const steps = [testStep(staying, passing.set, { height: 1 }), testStep(passing, staying.set, { height: 2 })];
-    for (let i = 0; i < 3; i++) network.chain.commit();
-    for (const [index, validator] of network.validators.entries()) validator.steps = steps.slice(0, index === 0 ? 1 : 2);
-    expect((await network.startedClient()).validatorChanges()).toEqual(steps);
   });
 
   it('takes the highest head that f+1 show, and none that is not certified', async () => {

@@ -4,6 +4,7 @@ import type { PolicySet } from '../../policy/types.js';
 import type { BlockHeader, ReceiptBundle, SetStep } from '../../receipts/types.js';
 import type { HistoryRange } from '../../receipts/verify/verifyHistory.js';
 import type { FinalisedBlock, Genesis, Payloads, TransactionType } from '../types.js';
+import { agreedSteps } from './agreedSteps.js';
 import { Validators } from './askValidators.js';
 import { BlockFollower } from './blockFollower.js';
 import { BlockReader } from './blockReader.js';
@@ -123,8 +124,9 @@ class VerifyingChainClient implements ChainClient {
     return this.#chain.head;
   }
 
-  validatorChanges(): SetStep[] {
-    return [...this.#chain.sets.steps];
+  validatorChanges(): Promise<SetStep[]> {
+    const { requestMs } = this.#timing;
+    return agreedSteps(this.#validators, this.#chain.sets, { timeoutMs: requestMs, graceMs: requestMs });
   }
 
   async headerAt(height: number): Promise<BlockHeader> {

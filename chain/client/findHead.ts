@@ -1,6 +1,7 @@
 // Where the chain is when a client starts: the highest certified header among those of f+1 validators, linked to what the client believed before.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { stateKeys } from '../types.js';
+import { agreedSteps } from './agreedSteps.js';
 import { certifiedHeaders, stateAnswer, stepsAnswer, type CertifiedHeader } from './answers.js';
 import { BehindError, type Validators } from './askValidators.js';
 import { ChainError } from './chainError.js';
@@ -15,7 +16,8 @@ const MAX_PAUSE_MS = 1_000;
 export async function startAtLatest(chain: HeaderChain, validators: Validators, timing: Timing, earlier?: CertifiedHeader): Promise<void> {
   if (earlier) await startAtEarlier(chain, validators, timing, earlier);
   const latest = await latestHeader(chain, validators, timing, earlier?.header.height ?? 1);
-  await learnReturns(chain, validators, timing);
+  // The head does not show whether others signed in between, as after 4 → 7 → 4. Who does not know that these have left would take their word for later blocks.
+  chain.sets.learn(await agreedSteps(validators, chain.sets, { timeoutMs: timing.requestMs, graceMs: GRACE_MS }).catch(() => []));
   if (!earlier) chain.startAt(latest);
   while (chain.head.height < latest.header.height) {
     try {
@@ -52,12 +54,6 @@ async function startAtEarlier(chain: HeaderChain, validators: Validators, timing
       { cause },
     );
   }
-}
-
-/** A head that a known set certified does not show whether others signed in between, as after 4 → 7 → 4. Who does not know that these have left would take their word for later blocks. */
-async function learnReturns(chain: HeaderChain, validators: Validators, timing: Timing): Promise<void> {
-  const read = (body: unknown) => chain.sets.learn(stepsAnswer(body, 'steps').steps);
-  await validators.askAll({ path: '/v1/validators/steps', timeoutMs: timing.requestMs, read }, validators.enough, GRACE_MS);
 }
 
 /** Waits for validators that are not up yet. Of f+1 answers, one is of an honest validator. */

@@ -25,6 +25,11 @@ export class KnownSets {
     this.#sets = [{ since: 0, hash: validatorsHash(genesis), set: genesis }];
   }
 
+  /** That know the genesis' set alone. */
+  fromGenesis(): KnownSets {
+    return new KnownSets(this.chainId, this.#sets[0]!.set);
+  }
+
   /** The latest. */
   get latest(): ValidatorSet {
     return this.#sets.at(-1)!.set;

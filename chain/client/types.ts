@@ -46,8 +46,8 @@ export interface ChainClient {
   stop(): Promise<void>;
   /** Latest verified header. */
   head(): BlockHeader;
-  /** The verified steps from the genesis' validator set to that of the head, the earliest first. */
-  validatorChanges(): SetStep[];
+  /** The steps from the genesis' validator set to the present one, the earliest first: verified, and the same from more than half of the endpoints. */
+  validatorChanges(): Promise<SetStep[]>;
   /** That of a final height, verified. */
   headerAt(height: number): Promise<BlockHeader>;
   /** Signs, sends to the validators in parallel, resolves on f+1 valid acknowledgements. Nothing is sent with no key configured: ChainError 'NoKey'. */

@@ -104,7 +104,7 @@ describe('a set that changes', () => {
     const client = createChainClient({ endpoints: [0, 1, 2, 4].map((i) => set.endpoint(i)), genesis: set.genesis });
     await client.start();
     const { height } = client.head();
-    const changes = client.validatorChanges();
+    const changes = await client.validatorChanges();
     expect(changes.map(({ set: { validators } }) => validators.length)).toEqual([5, 4]);
     await until('the client to see new blocks', async () => client.head().height > height);
     await client.stop();

@@ -12,7 +12,7 @@ const [former, present] = [testValidators(4), testValidators(4, 67, 2)];
 const genesis = { chainId: 'enc-test', validatorSet: former.set };
 const step = testStep(former, present.set, { height: 3, timestamp: Date.parse('2026-01-01T00:00:00Z') });
 const saved = { version: 1, chainId: 'enc-test', changes: [step] };
-const validatorChanges = vi.fn(() => [step]);
+const validatorChanges = vi.fn(() => Promise.resolve([step]));
 vi.mock('./withChain.js', () => ({ withChain: (_flags: unknown, use: (chain: unknown) => unknown) => use({ client: { validatorChanges }, genesis }) }));
 afterEach(() => vi.unstubAllEnvs());
 
@@ -34,7 +34,7 @@ describe('kubectl enc validator-changes', () => {
     const file = path.join(folderOfFiles(), 'saved.json');
     expect(await runEnc(addValidatorChangesCommand, ['validator-changes', '--save', file])).toEqual({ exitCode: 0, text: expect.stringMatching(/\n3 +2026-01-01T00:00:00.000Z +validator-0, .*\nsaved; /) as string });
     expect(JSON.parse(readFileSync(file, 'utf8'))).toEqual(saved);
-    validatorChanges.mockReturnValueOnce([]);
+    validatorChanges.mockResolvedValueOnce([]);
     expect((await runEnc(addValidatorChangesCommand, ['validator-changes'])).text).toBe('chain enc-test has the validators of its genesis');
   });
 });

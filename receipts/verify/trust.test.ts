@@ -45,4 +45,9 @@ describe('trusted changes', () => {
     expect(verifySavedHistory(savedBy(first), trust)).toMatchObject({ ok: false, code: 'FormerValidators' });
     expect(verifySavedHistory(savedBy(second), trust).ok).toBe(true);
   });
+
+  it.each([{ blockHeight: 4, timestamp: time + 1 }, { blockHeight: 10 }])('leave former validators no history that reaches beyond their term by a receipt of %o', (facts) => {
+    const { saved } = testHistory(first, [testFacts(0, facts)], { scope: 'namespace/shop', from: 1, to: 3 });
+    expect(verifySavedHistory(saved, { ...genesis, changes: [step(first, second, 9, time)] })).toEqual({ ok: false, message: expect.stringMatching(/is later than block 9/) as string });
+  });
 });

@@ -55,7 +55,10 @@ export function verifyPart(answer: ProvedAnswer, range: HistoryRange): PartVerdi
   const end = endOf(answer, range.to);
   if (!(end >= range.from)) return refuse(`the answer about ${range.scope} ends before block ${range.from}`);
   const verdict = verifyHistory(answer, { ...range, to: end }, value === null ? EMPTY_HISTORY : (JSON.parse(value) as HistoryRecord));
-  return verdict.ok ? { ok: true, statements: verdict.statements, end } : refuse(verdict.message);
+  if (!verdict.ok) return refuse(verdict.message);
+  // Those next to the range too: they say for what time it is whole.
+  const ahead = answer.statements.map((text) => (JSON.parse(text) as Statement).predicate).find(({ blockHeight, timestamp }) => blockHeight > header.height || timestamp > header.timestamp);
+  return ahead ? refuse(`receipt ${ahead.receiptId} is later than block ${header.height}, which is to prove it`) : { ok: true, statements: verdict.statements, end };
 }
 
 /** What did not fit an answer begins with the last receipt that it shows. */

@@ -1,0 +1,44 @@
+// What a client takes for the changes of the validator set, while validators leave some out, make some up, or do not answer.
+import { afterEach, beforeEach, expect, it } from 'vitest';
+import { testStep, testValidators } from '../../receipts/testing/testValidators.js';
+import type { SetStep } from '../../receipts/types.js';
+import { FakeNetwork } from './testing/network.js';
+
+const [passing, strangers] = [testValidators(4, 67, 5), testValidators(4, 67, 6)];
+let network: FakeNetwork;
+/** The validators of the genesis left, and came back. */
+let steps: SetStep[];
+const tell = (...lists: SetStep[][]) => network.validators.forEach((validator, index) => (validator.steps = lists[index] ?? steps));
+
+beforeEach(async () => {
+  network = await new FakeNetwork().start();
+  const staying = network.chain.validators;
+  steps = [testStep(staying, passing.set, { height: 1 }), testStep(passing, staying.set, { height: 2 })];
+  for (let i = 0; i < 3; i++) network.chain.commit();
+});
+afterEach(() => network.stop());
+
+it.each<[string, () => SetStep[]]>([
+  ['tells none', () => []],
+  ['leaves the last out', () => steps.slice(0, 1)],
+  ['shows one that former validators made up', () => [steps[0]!, testStep(passing, strangers.set, { height: 2 })]],
+  ['shows one with another time', () => [steps[0]!, testStep(passing, network.chain.validators.set, { height: 2, timestamp: 4_000_000_000_000 })]],
+])('a client starts, and gives the changes, though one validator %s', async (_, lie) => {
+  tell(lie());
+  expect(await (await network.startedClient()).validatorChanges()).toEqual(steps);
+});
+
+it('a client knows from its start of validators who came and left, though the head does not show them', async () => {
+  tell();
+  const client = await network.startedClient();
+  await expect(client.headerAt(2)).rejects.toThrow(/block 2 is signed by the validator set/);
+});
+
+it('there is no list where half tell another, or do not answer', async () => {
+  tell([], []);
+  const client = await network.startedClient();
+  await expect(client.validatorChanges()).rejects.toThrow(/no 3 of the 4 validators tell the same changes/);
+  tell();
+  await Promise.all(network.validators.slice(2).map((validator) => validator.stop()));
+  await expect(client.validatorChanges()).rejects.toThrow(/fewer than 3 validators answered/);
+});
