@@ -18,7 +18,7 @@ describe('trusted changes', () => {
   it.each<[string, Validators, SetStep[], SetStep[]]>([
     ['before a change', first, [step(first, second, 9)], []],
     ['of the last block before it', first, [step(first, second, 7)], []],
-    ['of the first block after it, with its step or without', second, [step(first, second, 6)], []],
+    ['of the first block after it, though it brings no step', second, [step(first, second, 6)], []],
     ['between two changes', second, [step(first, second, 3), step(second, third, 8)], [step(first, second, 3)]],
     ['after a change that is newer than they are', third, [step(first, second, 3)], [step(first, second, 3), step(second, third, 5)]],
     ['of validators who came back since', first, [step(first, second, 3)], [step(first, second, 3), step(second, first, 5)]],

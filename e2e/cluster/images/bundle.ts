@@ -3,7 +3,7 @@ import path from 'node:path';
 import { rolldown } from 'rolldown';
 
 const PROGRAMS = ['cli/bpci', 'cli/enc-cluster'];
-/** Found in node_modules when a program runs, as is whatever it loads by createRequire: one is native, one only for kubeconfigs with plugins, and one reads its tables of Asian encodings, a quarter of a validator's source text, only on demand. */
+/** Found in node_modules when a program runs, as is whatever it loads by createRequire: one is native, one only for kubeconfigs with plugins, and one reads its large tables of encodings only on demand. */
 const EXTERNAL = ['lmdb', '@kubernetes/client-node', 'iconv-lite'];
 
 /** Of what is compiled in `dist`; by their names there. The programs' own files are among them, and take the place of the compiled ones. Rejects on whatever the bundler warns of. */
