@@ -155,7 +155,7 @@ describe('bad flags', () => {
     [['start', '--home', '/nonexistent'], /--home \/nonexistent: there is no node.json/],
     [['start', '--home', '/nonexistent', '--validator-set-size', '4'], /--validator-set-size cannot be given with --home/],
     [['init', '--chain-id', 'x'], /required option '--data-dir/],
-    [['init', '--data-dir', '/tmp', '--chain-id', 'x'], /the directory is not empty/],
+    [['init', '--data-dir', path.dirname(BPCI), '--chain-id', 'x'], /the directory is not empty/],
     [['init', '--data-dir', '/nonexistent/x', '--chain-id', 'x', '--peer', 'a:1'], /--peer was given 1 times, --validator-set-size is 4/],
     [['block', 'seven'], /expected a height from 1, or latest/],
     [['tx', 'abc'], /64 lower-case hex digits/],
