@@ -27,7 +27,6 @@ import { Intake } from './intake.js';
 import { PeerMesh } from './links/peerMesh.js';
 import { startOfRun } from './links/startOfRun.js';
 import { levelAnswers, levelQuestions } from './levels/levelLinks.js';
-import type { Channel } from './links/channels.js';
 import type { Logger } from './logger.js';
 import { Mempool } from './mempool.js';
 import { listenForMetrics, NodeMetrics } from './metrics.js';
@@ -190,7 +189,7 @@ export class Validator {
       isGone: (index) => this.#mesh.isGone(this.#roster.numberIn(this.#set, index) ?? -1),
       encode: (message) => this.#compact.encode(message),
       broadcast: (channel, message) => this.#mesh.broadcast(channel, message),
-      send: (index, channel, message) => this.#sendTo(index, channel, message),
+      send: (index, channel, message) => void this.#mesh.send(this.#roster.numberIn(this.#set, index) ?? -1, channel, message),
       behind: (from, height) => (from < FIRST_LINK ? this.#sync.awaited(this.#roster.numberIn(this.#set, from)!, height) : this.#sync.hinted(from - FIRST_LINK, height)),
       hasWork: () => this.#pace.hasWork(),
       committed: (...committed) => this.#committed(...committed),
@@ -308,6 +307,7 @@ export class Validator {
     if (votes.length > 0) this.#mesh.send(from, 'votes', encodePeerMessage('yourVotes', { votes }));
     this.#mesh.send(from, 'bulk', encodePeerMessage('status', { height: this.#chain.height }));
     this.#gossip.greet(from, this.#pool.own().map(({ id }) => id));
+    this.#snapshots.peers.linked(from);
     if (index >= 0) this.#driver.peerConnected(index);
   }
 
@@ -321,11 +321,6 @@ export class Validator {
     const { set } = this.#chain.setAt(height);
     const number = this.#roster.numberIn(set, proposerOf(height, 0, set.validators.length));
     return number === this.#roster.numberOf(this.config.keys.ed25519.publicKey) ? undefined : number;
-  }
-
-  #sendTo(index: number, channel: Channel, message: Uint8Array): void {
-    const number = this.#roster.numberIn(this.#set, index);
-    if (number !== undefined) this.#mesh.send(number, channel, message);
   }
 
   /** After each block: who may link, and who is no member any more, follows from the sets. */

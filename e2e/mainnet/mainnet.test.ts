@@ -188,6 +188,7 @@ describe('a mainnet that helm installed', () => {
     expect(await set.inForce()).toEqual(four);
     const began = Date.now();
     const step = (what: string) => console.log(`    ${seconds(Date.now() - began)}: ${what}`);
+    const logs: string[] = [];
     const result = await underLoad('4 → 7 → 4', async () => {
       // No link is opened to who is no member: the new pods wait, and so are not ready.
       await mainnet.chart.upgrade(validators(7), { wait: false });
@@ -198,7 +199,7 @@ describe('a mainnet that helm installed', () => {
       expect(await set.change({ add: others })).toEqual([...four, ...newcomers]);
       await waitForReady(mainnet.kubectl);
       step('seven decide and are ready');
-      for (const name of newcomers) expect(await must(mainnet.kubectl, ['logs', name, '-n', NAMESPACE, '-c', 'validator'])).toContain('a snapshot was verified');
+      for (const name of newcomers) logs.push(await must(mainnet.kubectl, ['logs', name, '-n', NAMESPACE, '-c', 'validator']));
       const grown = await heightOf(mainnet.layout.endpoints[3]!);
       // Of seven, two may be gone.
       await must(mainnet.kubectl, ['delete', 'pod', '-n', NAMESPACE, validatorName(0), validatorName(1), '--wait=false']);
@@ -215,6 +216,8 @@ describe('a mainnet that helm installed', () => {
     await expectNothingLost(result);
     const pods = await must(mainnet.kubectl, ['get', 'pods', '-n', NAMESPACE, '-l', 'app.kubernetes.io/component=validator', '-o', 'name']);
     expect(pods.trim().split('\n').sort()).toEqual(four.map((name) => `pod/${name}`));
+    // Not sooner: the later cases need a set of four.
+    for (const log of logs) expect(log).toContain('a snapshot was verified');
   });
 
   it('keeps the definitions of what is in force, and gets over one that is taken away and comes back', async () => {

@@ -35,17 +35,36 @@ async function grown(): Promise<{ chain: ChainState; files: SnapshotFiles }> {
   return { chain, files };
 }
 
-/** Validator 0 as far as its links go; `mutate` what it says of parts. */
-async function startPeer(port: number, own: number, mutate: (message: Uint8Array) => Uint8Array): Promise<ChainState> {
+/** What a peer makes of an answer; undefined: the link breaks instead. */
+type Mutate = (message: Uint8Array) => Uint8Array | undefined;
+
+function losingFirst(type: string): Mutate {
+  let isLost = false;
+  return (message) => {
+    if (isLost || !Buffer.from(message).includes(`"type":"${type}"`)) return message;
+    isLost = true;
+    return undefined;
+  };
+}
+
+/** Validator 0 as far as its links go. */
+async function startPeer(port: number, own: number, mutate: Mutate): Promise<ChainState> {
   const { chain, files } = await grown();
+  const members = network.set.validators.map((validator, index) => (index === SELF ? { validator, address: { host: '127.0.0.1', port }, dial: true } : undefined));
+  const answer = (to: number, message: Uint8Array): void => {
+    const said = mutate(message);
+    if (said) return void mesh.send(to, 'bulk', said);
+    mesh.update(members.map(() => undefined));
+    mesh.update(members);
+  };
   const ignore = new Proxy({}, { get: () => quiet }) as ConstructorParameters<typeof PeerDialogue>[2];
-  const dialogue = new PeerDialogue(chain.store, files, { ...ignore, consensus: quiet, heard: quiet, compact: quiet, status: quiet, cosignature: quiet, announce: quiet, blocks: quiet, failed: quiet, answer: (to, message) => void mesh.send(to, 'bulk', mutate(message)) });
+  const dialogue = new PeerDialogue(chain.store, files, { ...ignore, consensus: quiet, heard: quiet, compact: quiet, status: quiet, cosignature: quiet, announce: quiet, blocks: quiet, failed: quiet, answer });
   const mesh: PeerMesh = new PeerMesh(
     {
       chainId: network.chainId,
       keys: network.keys[0]!,
       listen: { host: '127.0.0.1', port: own },
-      members: network.set.validators.map((validator, index) => (index === SELF ? { validator, address: { host: '127.0.0.1', port }, dial: true } : undefined)),
+      members,
     },
     { connected: (to) => void mesh.send(to, 'bulk', encodePeerMessage('status', { height: HEIGHT })), disconnected: quiet, message: (from, _, message) => dialogue.received(from, message), refused: quiet, unreached: quiet, keyUsedElsewhere: quiet },
   );
@@ -57,8 +76,9 @@ async function startPeer(port: number, own: number, mutate: (message: Uint8Array
   return chain;
 }
 
-it.each<[string, (message: Uint8Array) => Uint8Array, boolean]>([
+it.each<[string, Mutate, boolean]>([
   ['an honest peer', (message) => message, true],
+  ['a link that is replaced while the manifest is asked for', losingFirst('snapshot'), true],
   ['a peer that lies about the state', (message) => (Buffer.from(message).includes('"type":"part"') ? utf8(Buffer.from(message).toString('utf8').replace('balance', 'Balance')) : message), false],
 ])('with %s', async (_, mutate, isTaken) => {
   const [api, metrics, peer, other] = (await freePorts(4)) as [number, number, number, number];

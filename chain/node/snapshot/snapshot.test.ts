@@ -71,6 +71,19 @@ function peer(name: string, manifest: unknown, part: (index: number) => unknown)
 }
 const silent: SnapshotSource = { name: 'silent', manifest: () => Promise.reject(new Error('late')), part: () => Promise.reject(new Error('late')) };
 
+/** Under a date that the test sets. */
+function catchingUp(sources: SnapshotSource[], height: () => number): { catchUp: SnapshotCatchUp; told: string[] } {
+  const home = temporaryDirectory();
+  const told: string[] = [];
+  const catchUp = new SnapshotCatchUp(
+    { genesis: network.genesis, files: { blocks: path.join(home, 'blocks'), incoming: path.join(home, 'incoming') }, above: 2 },
+    { height, known: () => ({ since: 0, hash: validatorsHash(network.set) }), votes: () => 0, sources: () => [...sources], changed: () => undefined, refused: () => undefined, installed: () => told.push('installed'), failed: (reason) => told.push(reason), fatal: (error) => told.push(String(error)) },
+  );
+  onTestFinished(() => void vi.useRealTimers());
+  vi.useFakeTimers({ toFake: ['Date'] });
+  return { catchUp, told };
+}
+
 function fetching(sources: SnapshotSource[], directory = path.join(temporaryDirectory(), 'incoming')) {
   const refused: string[] = [];
   const stop = new AbortController();
@@ -169,21 +182,35 @@ describe('a snapshot', () => {
     let give = (): void => undefined;
     const asked = new Promise<void>((resolve) => (give = resolve));
     const slow: SnapshotSource = { name: 'slow', manifest: () => Promise.resolve(structuredClone(manifest)), part: (_height, _depth, index) => asked.then(() => structuredClone(parts[index])) };
-    const home = temporaryDirectory();
-    const told: string[] = [];
     let height = 0;
-    const catchUp = new SnapshotCatchUp(
-      { genesis: network.genesis, files: { blocks: path.join(home, 'blocks'), incoming: path.join(home, 'incoming') }, above: 2 },
-      { height: () => height, known: () => ({ since: 0, hash: validatorsHash(network.set) }), votes: () => 0, sources: () => [slow], changed: () => undefined, refused: () => undefined, installed: () => told.push('installed'), failed: (reason) => told.push(reason), fatal: (error) => told.push(String(error)) },
-    );
-    onTestFinished(() => void vi.useRealTimers());
-    vi.useFakeTimers({ toFake: ['Date'] });
+    const { catchUp, told } = catchingUp([slow], () => height);
     expect([catchUp.learned(HEIGHT), catchUp.running]).toEqual([true, true]);
     vi.setSystemTime(Date.now() + 60_001);
     expect([catchUp.learned(HEIGHT), catchUp.running]).toEqual([false, false]);
     height = HEIGHT;
     give();
     await vi.waitFor(() => expect(told).toEqual(['the blocks came sooner than the snapshot of block 3']));
+    await catchUp.stop();
+    await chain.store.close();
+  });
+
+  it('is asked of a peer that links after the first had none, without holding blocks back for longer; of the same ones only a minute later', async () => {
+    const { chain, manifest, parts } = await source();
+    const linked = [silent];
+    const { catchUp, told } = catchingUp(linked, () => 0);
+    const none = 'no peer has a whole snapshot that is of use';
+    expect(catchUp.learned(HEIGHT)).toBe(true);
+    await vi.waitFor(() => expect(told).toEqual([none]));
+    expect(catchUp.learned(HEIGHT)).toBe(false);
+    vi.setSystemTime(Date.now() + 60_000);
+    expect(catchUp.learned(HEIGHT)).toBe(true);
+    await vi.waitFor(() => expect(told).toEqual([none, none]));
+    vi.setSystemTime(Date.now() + 40_000);
+    linked.push(peer('second', manifest, (index) => parts[index]));
+    expect(catchUp.learned(HEIGHT)).toBe(true);
+    vi.setSystemTime(Date.now() + 20_000);
+    expect(catchUp.running).toBe(false);
+    await vi.waitFor(() => expect(told).toEqual([none, none, 'installed']), 10_000);
     await catchUp.stop();
     await chain.store.close();
   });

@@ -5,7 +5,7 @@ import { fetchSnapshot, type SnapshotSource } from './fetchSnapshot.js';
 import { installSnapshot } from './installSnapshot.js';
 import type { KnownSet } from './manifest.js';
 
-/** Blocks are fetched meanwhile. */
+/** Before the same peers are asked again. Blocks are fetched meanwhile. */
 const RETRY_AFTER_MS = 60_000;
 /** Then blocks are fetched as well: one peer that gives its parts slowly would keep this validator behind for hours. */
 const ALONE_MS = 60_000;
@@ -29,6 +29,8 @@ export class SnapshotCatchUp {
   #running = false;
   #aloneUntil = 0;
   #notBefore = 0;
+  /** Names of the peers that were asked since the last pause. */
+  readonly #asked = new Set<string>();
   readonly #stopped = new AbortController();
   #work: Promise<void> = Promise.resolve();
 
@@ -50,11 +52,16 @@ export class SnapshotCatchUp {
   /** A peer says that it has this block. True while a snapshot is being fetched instead. */
   learned(height: number): boolean {
     const { above } = this.options;
-    if (!this.#running && !this.#stopped.signal.aborted && above > 0 && height - this.hooks.height() > above && Date.now() >= this.#notBefore) {
+    if (this.#running || this.#stopped.signal.aborted || above === 0 || height - this.hooks.height() <= above) return this.running;
+    const sources = this.hooks.sources();
+    if (Date.now() >= this.#notBefore) {
+      this.#asked.clear();
       this.#aloneUntil = Date.now() + ALONE_MS;
-      this.#set(true);
-      this.#work = this.#run().catch((error: unknown) => this.hooks.fatal(error));
-    }
+    } else if (sources.every(({ name }) => this.#asked.has(name))) return false;
+    // The first link tells the height, so at a start only one peer may be there to ask.
+    for (const { name } of sources) this.#asked.add(name);
+    this.#set(true);
+    this.#work = this.#run(sources).catch((error: unknown) => this.hooks.fatal(error));
     return this.running;
   }
 
@@ -64,11 +71,11 @@ export class SnapshotCatchUp {
     await this.#work;
   }
 
-  async #run(): Promise<void> {
+  async #run(sources: SnapshotSource[]): Promise<void> {
     const { genesis, files, above } = this.options;
-    const { refused, sources, height, known, votes } = this.hooks;
+    const { refused, height, known, votes } = this.hooks;
     try {
-      const incoming = await fetchSnapshot({ genesis, known: known(), directory: files.incoming, above: height() + Math.floor(above / 2), sources: sources(), refused, stopped: this.#stopped.signal });
+      const incoming = await fetchSnapshot({ genesis, known: known(), directory: files.incoming, above: height() + Math.floor(above / 2), sources, refused, stopped: this.#stopped.signal });
       if (this.#stopped.signal.aborted) return;
       if (incoming && incoming.height <= height()) return this.#giveUp(`the blocks came sooner than the snapshot of block ${incoming.height}`);
       if (incoming) {

@@ -10,6 +10,8 @@ export interface AskSnapshot {
 }
 
 interface Waiting {
+  peer: number;
+  send(): boolean;
   resolve(value: unknown): void;
   fail(): void;
   timer: NodeJS.Timeout;
@@ -23,9 +25,14 @@ export class SnapshotPeers {
   source(peer: number, name: string): SnapshotSource {
     return {
       name,
-      manifest: () => this.#answer(`${peer}`, () => this.ask.manifest(peer)),
-      part: (height, depth, index) => this.#answer(`${peer}/${height}/${index}`, () => this.ask.part(peer, height, depth, index)),
+      manifest: () => this.#answer(peer, `${peer}`, () => this.ask.manifest(peer)),
+      part: (height, depth, index) => this.#answer(peer, `${peer}/${height}/${index}`, () => this.ask.part(peer, height, depth, index)),
     };
+  }
+
+  /** It has a new link: questions and answers that were under way on an earlier one are lost. */
+  linked(peer: number): void {
+    for (const waiting of this.#waiting.values()) if (waiting.peer === peer) waiting.send();
   }
 
   /** What nobody asked for is passed over. */
@@ -43,14 +50,14 @@ export class SnapshotPeers {
     }
   }
 
-  #answer(question: string, send: () => boolean): Promise<unknown> {
+  #answer(peer: number, question: string, send: () => boolean): Promise<unknown> {
     return new Promise((resolve, reject) => {
       const fail = (): void => {
         this.#waiting.delete(question);
         reject(new Error('it did not answer'));
       };
       if (!send()) return fail();
-      this.#waiting.set(question, { resolve, fail, timer: setTimeout(fail, ANSWER_WITHIN_MS) });
+      this.#waiting.set(question, { peer, send, resolve, fail, timer: setTimeout(fail, ANSWER_WITHIN_MS) });
     });
   }
 
