@@ -32,7 +32,7 @@ export const historyAnswerMembers = {
   later: array(hex(32), 0, MAX_HISTORY_LATER),
 };
 
-export type HistoryVerdict = { ok: true; statements: Statement[] } | { ok: false; code: 'Malformed' | 'Incomplete'; message: string };
+export type HistoryVerdict = { ok: true; statements: Statement[]; /** With those next to the range. */ shown: Statement[] } | { ok: false; code: 'Malformed' | 'Incomplete'; message: string };
 
 /** `record` is the ledger's, proved under a certified header of height ≥ `to`. The verdict's statements are those of the range, oldest first. Never throws. */
 export function verifyHistory(answer: HistoryAnswer, { scope, from, to }: HistoryRange, record: HistoryRecord): HistoryVerdict {
@@ -58,7 +58,7 @@ function within(statements: Statement[], { before, later }: HistoryAnswer, { sco
   const inside = statements.filter(({ predicate }) => predicate.blockHeight >= from && predicate.blockHeight <= to);
   if (before.count > 0 && !(heightOf(statements[0])! < from)) return refuse('Incomplete', `the last receipt of ${scope} before block ${from} is not shown`);
   if (later.length > 0 && !(heightOf(statements.at(-1))! > to)) return refuse('Incomplete', `the first receipt of ${scope} after block ${to} is not shown`);
-  return { ok: true, statements: inside };
+  return { ok: true, statements: inside, shown: statements };
 }
 
 function read(payload: string): Statement | string {

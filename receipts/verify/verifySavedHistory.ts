@@ -57,7 +57,7 @@ export function verifyPart(answer: ProvedAnswer, range: HistoryRange): PartVerdi
   const verdict = verifyHistory(answer, { ...range, to: end }, value === null ? EMPTY_HISTORY : (JSON.parse(value) as HistoryRecord));
   if (!verdict.ok) return refuse(verdict.message);
   // Those next to the range too: they say for what time it is whole.
-  const ahead = answer.statements.map((text) => (JSON.parse(text) as Statement).predicate).find(({ blockHeight, timestamp }) => blockHeight > header.height || timestamp > header.timestamp);
+  const ahead = verdict.shown.map(({ predicate }) => predicate).find(({ blockHeight, timestamp }) => blockHeight > header.height || timestamp > header.timestamp);
   return ahead ? refuse(`receipt ${ahead.receiptId} is later than block ${header.height}, which is to prove it`) : { ok: true, statements: verdict.statements, end };
 }
 
