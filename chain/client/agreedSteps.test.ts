@@ -1,7 +1,9 @@
 // What a client takes for the changes of the validator set, while validators leave some out, make some up, or do not answer.
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { testStep, testValidators } from '../../receipts/testing/testValidators.js';
 import type { SetStep } from '../../receipts/types.js';
+import { FakeChain } from './testing/fakeChain.js';
+import { FakeValidator } from './testing/fakeValidator.js';
 import { FakeNetwork } from './testing/network.js';
 
 const [passing, strangers] = [testValidators(4, 67, 5), testValidators(4, 67, 6)];
@@ -41,4 +43,35 @@ it('there is no list where half tell another, or do not answer', async () => {
   tell();
   await Promise.all(network.validators.slice(2).map((validator) => validator.stop()));
   await expect(client.validatorChanges()).rejects.toThrow(/fewer than 3 validators answered/);
+});
+
+describe('a validator that has the keys of those of the genesis, who have left,', () => {
+  let liar: FakeValidator;
+  let honest: FakeValidator[];
+  const client = (timing = {}) => network.client({ endpoints: [liar, ...honest].map(({ url }) => url), genesis: { ...network.chain.genesis, validatorSet: passing.set }, timing });
+
+  beforeEach(async () => {
+    const own = new FakeChain(1, 9);
+    while (own.height < 9) own.commit();
+    liar = await new FakeValidator(own, 0).start();
+    liar.steps = [testStep(passing, own.validators.set, { height: 1 })];
+    honest = network.validators.slice(1);
+    steps = [testStep(passing, network.chain.validators.set, { height: 1 })];
+    tell();
+    await Promise.all(honest.map((validator) => validator.stop()));
+  });
+  afterEach(() => liar.stop());
+
+  it('leads no client to a chain of its own by being the first that answers', async () => {
+    const starting = client();
+    const started = starting.start();
+    await expect.poll(() => liar.requests.length).toBeGreaterThan(2);
+    await Promise.all(honest.map((validator) => validator.start()));
+    await started;
+    expect(starting.head()).toEqual(network.chain.snapshots.at(-1)!.header);
+  });
+
+  it('nor by being the only one', async () => {
+    await expect(client({ startMs: 300 }).start()).rejects.toThrow(/fewer than 2 validators answered/);
+  });
 });

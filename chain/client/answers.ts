@@ -65,6 +65,7 @@ export const frontierAnswer: Shape<{ size: number; frontier: string[] }> = open(
   'frontier',
 ]);
 
+export const STEPS_PATH = '/v1/validators/steps';
 export const stepsAnswer: Shape<{ steps: SetStep[] }> = open(object({ steps: array(setStepShape, 0, MAX_SET_STEPS) }), ['steps']);
 
 export const statusAnswer: Shape<{ height: number }> = open(object({ height: integer() }), ['height']);

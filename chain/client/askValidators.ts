@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Gate } from '../../api/gate.js';
 import { faulty } from '../../receipts/quorum.js';
-import { stepsAnswer } from './answers.js';
+import { stepsAnswer, STEPS_PATH } from './answers.js';
 import { ChainError } from './chainError.js';
 import type { ClientLogger } from './clientLogger.js';
 import type { Endpoint, EndpointPool } from './endpointPool.js';
@@ -91,9 +91,9 @@ export class Validators {
     }
   }
 
-  /** The steps to the present set, as this validator shows them; what they prove does not depend on who shows them. Throws. */
+  /** The steps that lead on from the latest known set, as this validator shows them: it takes a quorum of that set to make one up. Throws. */
   async learnSets(endpoint: Endpoint, signal?: AbortSignal): Promise<void> {
-    const answer = await endpoint.transport.request({ path: '/v1/validators/steps', timeoutMs: this.timing.requestMs, signal });
+    const answer = await endpoint.transport.request({ path: STEPS_PATH, timeoutMs: this.timing.requestMs, signal });
     if (answer.status !== 200) throw new TransportError('BadAnswer', `status ${answer.status}: ${reasonIn(answer.body)}`);
     this.sets.learn(stepsAnswer(answer.body, 'steps').steps);
   }

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { stateKeys } from '../types.js';
 import { agreedSteps } from './agreedSteps.js';
-import { certifiedHeaders, stateAnswer, stepsAnswer, type CertifiedHeader } from './answers.js';
+import { certifiedHeaders, stateAnswer, stepsAnswer, STEPS_PATH, type CertifiedHeader } from './answers.js';
 import { BehindError, type Validators } from './askValidators.js';
 import { ChainError } from './chainError.js';
 import { unverified, type HeaderChain } from './headerChain.js';
@@ -14,10 +14,10 @@ const MAX_PAUSE_MS = 1_000;
 
 /** Starts the chain at the latest block. With an earlier head, every header since is checked to follow it, where validators have them. Throws ChainError. */
 export async function startAtLatest(chain: HeaderChain, validators: Validators, timing: Timing, earlier?: CertifiedHeader): Promise<void> {
+  // Before one validator's word counts: who does not know that a set has left would take its certificates for later blocks, and for steps to anybody.
+  chain.sets.learn(await patiently(validators, timing, () => agreedSteps(validators, chain.sets, { by: 'someHonest', timeoutMs: timing.requestMs, graceMs: GRACE_MS })));
   if (earlier) await startAtEarlier(chain, validators, timing, earlier);
-  const latest = await latestHeader(chain, validators, timing, earlier?.header.height ?? 1);
-  // The head does not show whether others signed in between, as after 4 → 7 → 4. Who does not know that these have left would take their word for later blocks.
-  chain.sets.learn(await agreedSteps(validators, chain.sets, { timeoutMs: timing.requestMs, graceMs: GRACE_MS }).catch(() => []));
+  const latest = await patiently(validators, timing, () => latestHeader(chain, validators, timing, earlier?.header.height ?? 1));
   if (!earlier) chain.startAt(latest);
   while (chain.head.height < latest.header.height) {
     try {
@@ -43,7 +43,7 @@ async function startAtEarlier(chain: HeaderChain, validators: Validators, timing
     chain.sets.learn(stepsAnswer(body, 'steps').steps);
     if (!isSetKnown()) throw new BehindError(`it does not know the validators of the saved head, block ${earlier.header.height}; remove the file if the chain was made anew`);
   };
-  if (!isSetKnown()) await validators.ask({ path: '/v1/validators/steps', timeoutMs: timing.startMs, read });
+  if (!isSetKnown()) await validators.ask({ path: STEPS_PATH, timeoutMs: timing.startMs, read });
   try {
     chain.startAt(earlier);
   } catch (cause) {
@@ -56,9 +56,8 @@ async function startAtEarlier(chain: HeaderChain, validators: Validators, timing
   }
 }
 
-/** Waits for validators that are not up yet. Of f+1 answers, one is of an honest validator. */
+/** Of f+1 answers, one is of an honest validator. */
 async function latestHeader(chain: HeaderChain, validators: Validators, timing: Timing, minHeight: number): Promise<CertifiedHeader> {
-  const deadline = Date.now() + timing.startMs;
   const question = {
     path: `/v1/state?key=${encodeURIComponent(stateKeys.currentPolicySet)}`,
     timeoutMs: timing.requestMs,
@@ -68,14 +67,22 @@ async function latestHeader(chain: HeaderChain, validators: Validators, timing: 
       return { header, certificate };
     },
   };
-  for (let pause = timing.retryMs; ; pause = Math.min(MAX_PAUSE_MS, 2 * pause)) {
-    const { answers, faults } = await validators.askAll(question, validators.enough, GRACE_MS);
-    const highest = answers.toSorted((a, b) => b.header.height - a.header.height)[0];
-    if (answers.length >= validators.enough && highest && highest.header.height >= minHeight) return highest;
-    if (validators.stopped.aborted) throw new ChainError('Stopped', 'the client was stopped');
-    if (Date.now() + pause >= deadline) {
-      if (faults.length > 0) throw validators.failure(question, faults, validators.enough);
-      throw new ChainError('Timeout', `the validators are at block ${highest?.header.height ?? 0}, before block ${minHeight} that was final already`);
+  const { answers, faults } = await validators.askAll(question, validators.enough, GRACE_MS);
+  const highest = answers.toSorted((a, b) => b.header.height - a.header.height)[0];
+  if (answers.length >= validators.enough && highest && highest.header.height >= minHeight) return highest;
+  if (faults.length > 0) throw validators.failure(question, faults, validators.enough);
+  throw new ChainError('Timeout', `the validators are at block ${highest?.header.height ?? 0}, before block ${minHeight} that was final already`);
+}
+
+/** Asks again for `startMs`, for validators that are not up yet. */
+async function patiently<T>(validators: Validators, { retryMs, startMs }: Timing, ask: () => Promise<T>): Promise<T> {
+  const deadline = Date.now() + startMs;
+  for (let pause = retryMs; ; pause = Math.min(MAX_PAUSE_MS, 2 * pause)) {
+    try {
+      return await ask();
+    } catch (error) {
+      if (validators.stopped.aborted) throw new ChainError('Stopped', 'the client was stopped');
+      if (!(error instanceof ChainError) || Date.now() + pause >= deadline) throw error;
     }
     await sleep(pause);
   }
