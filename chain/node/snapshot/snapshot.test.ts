@@ -194,7 +194,7 @@ describe('a snapshot', () => {
     await chain.store.close();
   });
 
-  it('is asked of a peer that links after the first had none, without holding blocks back for longer; of the same ones only a minute later', async () => {
+  it('is asked of a peer that links, or links again, after the first had none, without holding blocks back for longer; of the same ones only a minute later', async () => {
     const { chain, manifest, parts } = await source();
     const linked = [silent];
     const { catchUp, told } = catchingUp(linked, () => 0);
@@ -205,12 +205,15 @@ describe('a snapshot', () => {
     vi.setSystemTime(Date.now() + 60_000);
     expect(catchUp.learned(HEIGHT)).toBe(true);
     await vi.waitFor(() => expect(told).toEqual([none, none]));
+    catchUp.linked(silent.name);
+    expect(catchUp.learned(HEIGHT)).toBe(true);
+    await vi.waitFor(() => expect(told).toEqual([none, none, none]));
     vi.setSystemTime(Date.now() + 40_000);
     linked.push(peer('second', manifest, (index) => parts[index]));
     expect(catchUp.learned(HEIGHT)).toBe(true);
     vi.setSystemTime(Date.now() + 20_000);
     expect(catchUp.running).toBe(false);
-    await vi.waitFor(() => expect(told).toEqual([none, none, 'installed']), 10_000);
+    await vi.waitFor(() => expect(told).toEqual([none, none, none, 'installed']), 10_000);
     await catchUp.stop();
     await chain.store.close();
   });

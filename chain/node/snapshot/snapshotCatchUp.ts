@@ -29,7 +29,7 @@ export class SnapshotCatchUp {
   #running = false;
   #aloneUntil = 0;
   #notBefore = 0;
-  /** Names of the peers that were asked since the last pause. */
+  /** Names of the peers that were asked since the last pause, on the link that they have. */
   readonly #asked = new Set<string>();
   readonly #stopped = new AbortController();
   #work: Promise<void> = Promise.resolve();
@@ -63,6 +63,11 @@ export class SnapshotCatchUp {
     this.#set(true);
     this.#work = this.#run(sources).catch((error: unknown) => this.hooks.fatal(error));
     return this.running;
+  }
+
+  /** The peer has a new link. */
+  linked(name: string): void {
+    this.#asked.delete(name);
   }
 
   /** Resolves when nothing is written any more. */

@@ -77,6 +77,12 @@ export class SnapshotService {
     return this.#catchUp.running;
   }
 
+  /** The peer has a new link. */
+  linked(number: number, name: string): void {
+    this.peers.linked(number);
+    this.#catchUp.linked(name);
+  }
+
   /** True when a snapshot is fetched instead of blocks. */
   behind(height: number): boolean {
     return this.#catchUp.learned(height);
