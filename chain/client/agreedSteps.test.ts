@@ -1,5 +1,5 @@
 // What a client takes for the changes of the validator set, while validators leave some out, make some up, or do not answer.
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { testStep, testValidators } from '../../receipts/testing/testValidators.js';
 import type { SetStep } from '../../receipts/types.js';
 import { FakeChain } from './testing/fakeChain.js';
@@ -39,10 +39,18 @@ it('a client knows from its start of validators who came and left, though the he
 it('there is no list where half tell another, or do not answer', async () => {
   tell([], []);
   const client = await network.startedClient();
+  await expect(client.headerAt(2)).rejects.toThrow(/block 2 is signed by the validator set/);
   await expect(client.validatorChanges()).rejects.toThrow(/no 3 of the 4 validators tell the same changes/);
   tell();
   await Promise.all(network.validators.slice(2).map((validator) => validator.stop()));
   await expect(client.validatorChanges()).rejects.toThrow(/fewer than 3 validators answered/);
+});
+
+it('a client starts with the only validator there is, though it names three that are to join', async () => {
+  const alone = await new FakeNetwork(1).start();
+  onTestFinished(() => alone.stop());
+  await network.stop();
+  expect((await alone.startedClient({ endpoints: [...alone.endpoints, ...network.endpoints.slice(1)] })).head().height).toBe(1);
 });
 
 describe('a validator that has the keys of those of the genesis, who have left,', () => {
@@ -68,6 +76,17 @@ describe('a validator that has the keys of those of the genesis, who have left,'
     await expect.poll(() => liar.requests.length).toBeGreaterThan(2);
     await Promise.all(honest.map((validator) => validator.start()));
     await started;
+    expect(starting.head()).toEqual(network.chain.snapshots.at(-1)!.header);
+  });
+
+  it('nor by telling of no change, as one does that is behind', async () => {
+    liar.steps = [];
+    honest[0]!.steps = [];
+    await Promise.all(honest.slice(0, 2).map((validator) => validator.start()));
+    await expect(client({ startMs: 300 }).start()).rejects.toThrow(/no 2 of the 4 validators tell the same changes/);
+    await honest[2]!.start();
+    const starting = client();
+    await starting.start();
     expect(starting.head()).toEqual(network.chain.snapshots.at(-1)!.header);
   });
 

@@ -111,15 +111,16 @@ export class Validators {
     }
   }
 
-  /** What every validator answers that answers verifiably in time, until `enough` have, and a moment for the others. */
-  async askAll<T>(question: Question<T>, enough: number, graceMs: number): Promise<{ answers: T[]; faults: Fault[] }> {
+  /** What every validator answers that answers verifiably in time, until the answers are enough, and a moment for the others. */
+  async askAll<T>(question: Question<T>, areEnough: (answers: T[]) => boolean, graceMs: number): Promise<{ answers: T[]; faults: Fault[] }> {
     const answers: T[] = [];
     const faults: Fault[] = [];
     const done = new AbortController();
     const asked = this.pool.ordered(Date.now()).map((endpoint) =>
       this.askOne(endpoint, question, done.signal).then(
         (value) => {
-          if (answers.push(value) === enough) setTimeout(() => done.abort(), graceMs).unref();
+          answers.push(value);
+          if (areEnough(answers)) setTimeout(() => done.abort(), graceMs).unref();
         },
         (error: unknown) => faults.push(faultOf(endpoint, error)),
       ),

@@ -125,8 +125,7 @@ class VerifyingChainClient implements ChainClient {
   }
 
   validatorChanges(): Promise<SetStep[]> {
-    const { requestMs } = this.#timing;
-    return agreedSteps(this.#validators, this.#chain.sets, { by: 'most', timeoutMs: requestMs, graceMs: requestMs });
+    return agreedSteps(this.#validators, this.#chain.sets, this.#timing.requestMs);
   }
 
   async headerAt(height: number): Promise<BlockHeader> {

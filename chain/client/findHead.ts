@@ -1,7 +1,7 @@
 // Where the chain is when a client starts: the highest certified header among those of f+1 validators, linked to what the client believed before.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { stateKeys } from '../types.js';
-import { agreedSteps } from './agreedSteps.js';
+import { vouchedSteps } from './agreedSteps.js';
 import { certifiedHeaders, stateAnswer, stepsAnswer, STEPS_PATH, type CertifiedHeader } from './answers.js';
 import { BehindError, type Validators } from './askValidators.js';
 import { ChainError } from './chainError.js';
@@ -14,10 +14,11 @@ const MAX_PAUSE_MS = 1_000;
 
 /** Starts the chain at the latest block. With an earlier head, every header since is checked to follow it, where validators have them. Throws ChainError. */
 export async function startAtLatest(chain: HeaderChain, validators: Validators, timing: Timing, earlier?: CertifiedHeader): Promise<void> {
+  const deadline = Date.now() + timing.startMs;
   // Before one validator's word counts: who does not know that a set has left would take its certificates for later blocks, and for steps to anybody.
-  chain.sets.learn(await patiently(validators, timing, () => agreedSteps(validators, chain.sets, { by: 'someHonest', timeoutMs: timing.requestMs, graceMs: GRACE_MS })));
+  chain.sets.learn(await patiently(validators, timing, deadline, () => vouchedSteps(validators, chain.sets, { timeoutMs: timing.requestMs, graceMs: GRACE_MS })));
   if (earlier) await startAtEarlier(chain, validators, timing, earlier);
-  const latest = await patiently(validators, timing, () => latestHeader(chain, validators, timing, earlier?.header.height ?? 1));
+  const latest = await patiently(validators, timing, deadline, () => latestHeader(chain, validators, timing, earlier?.header.height ?? 1));
   if (!earlier) chain.startAt(latest);
   while (chain.head.height < latest.header.height) {
     try {
@@ -67,16 +68,15 @@ async function latestHeader(chain: HeaderChain, validators: Validators, timing: 
       return { header, certificate };
     },
   };
-  const { answers, faults } = await validators.askAll(question, validators.enough, GRACE_MS);
+  const { answers, faults } = await validators.askAll(question, ({ length }) => length >= validators.enough, GRACE_MS);
   const highest = answers.toSorted((a, b) => b.header.height - a.header.height)[0];
   if (answers.length >= validators.enough && highest && highest.header.height >= minHeight) return highest;
   if (faults.length > 0) throw validators.failure(question, faults, validators.enough);
   throw new ChainError('Timeout', `the validators are at block ${highest?.header.height ?? 0}, before block ${minHeight} that was final already`);
 }
 
-/** Asks again for `startMs`, for validators that are not up yet. */
-async function patiently<T>(validators: Validators, { retryMs, startMs }: Timing, ask: () => Promise<T>): Promise<T> {
-  const deadline = Date.now() + startMs;
+/** Asks again until the deadline, for validators that are not up yet. */
+async function patiently<T>(validators: Validators, { retryMs }: Timing, deadline: number, ask: () => Promise<T>): Promise<T> {
   for (let pause = retryMs; ; pause = Math.min(MAX_PAUSE_MS, 2 * pause)) {
     try {
       return await ask();

@@ -56,7 +56,7 @@ export class ReceiptReader {
       read: (body: unknown) => receiptsAnswer(body, 'answer').receipts.map((receipt) => this.#about(subject, receipt)),
     };
     const enough = this.validators.enough;
-    const { answers, faults } = await this.#searches.through(() => this.validators.askAll(question, enough, GRACE_MS));
+    const { answers, faults } = await this.#searches.through(() => this.validators.askAll(question, ({ length }) => length >= enough, GRACE_MS));
     if (answers.length < enough) {
       const { message, details } = this.validators.failure(question, faults);
       throw new ChainError('Unreachable', `${answers.length} validators answered, ${enough} are needed: ${message}`, details);

@@ -65,6 +65,8 @@ describe('a set that changes', () => {
   it('takes in a fifth, which needs stake and a quorum’s signatures, and then votes', async () => {
     const { index, file } = await set.addCandidate();
     set.start(index);
+    await until('the candidate to answer', () => set.status(index));
+    await expect(set.get(index, '/v1/validators/steps')).rejects.toThrow(/NotYet/);
     const { ed25519PublicKey } = JSON.parse(readFileSync(file, 'utf8')) as NewValidator;
     await run('stake', 'bond', '--key', operatorKey(), '--account', ed25519PublicKey, '--name', 'validator-4', '--amount', '2000');
     expect(await change(['--add', file], [0, 1, 2])).toMatch(/5 validators sign: validator-4 come/);

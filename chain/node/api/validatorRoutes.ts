@@ -2,6 +2,7 @@
 import type { SetStep } from '../../../receipts/types.js';
 import type { ApiContext } from './context.js';
 import type { Route } from './route.js';
+import { certified } from './stateRoutes.js';
 
 /** One for each change that is in effect at the next height, the earliest first. */
 export function setSteps({ sets, store }: Pick<ApiContext, 'sets' | 'store'>): SetStep[] {
@@ -18,7 +19,11 @@ export function validatorRoutes(context: ApiContext): Route[] {
       path: '/v1/validators/steps',
       summary: 'Every change of the validator set in effect: the last header under the set before, its certificate, and the set that follows',
       answer: { type: 'object', required: ['steps'] },
-      handle: () => ({ steps: setSteps(context) }),
+      handle: () => {
+        // Who has no block yet would be counted among those who say that the set never changed.
+        certified(context);
+        return { steps: setSteps(context) };
+      },
     },
   ];
 }
