@@ -1,5 +1,5 @@
 // Four real validators over the loopback: they decide, go on with one killed, halt with two and say who, resume, and agree on everything at the end.
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { verifyEd25519 } from '../../crypto/ed25519.js';
 import { fromHex } from '../../crypto/encoding.js';
 import type { BlockHeader, ReceiptBundle } from '../../receipts/types.js';
@@ -115,4 +115,12 @@ describe('four validators', () => {
     expect(again.code).toBe(2);
     expect(again.stderr.trim().split('\n').at(-1)).toMatch(/^bpci: the data directory .* is in use by another process/);
   });
+});
+
+it('a validator says who is missing also before the first block', async () => {
+  const unborn = await ProcessSet.create(4);
+  onTestFinished(() => unborn.destroy());
+  unborn.start(0);
+  await until('the halt to be noticed', async () => (await unborn.status(0)).halted !== null);
+  expect(bpci('why-halted', '--endpoint', unborn.endpoint(0)).stdout).toMatch(/missing +validator-1,(.|\n)*stated by +validator-0 .* signature valid/);
 });

@@ -100,6 +100,8 @@ export function peersText({ validators, index, halted }: NodeStatus): string {
 
 /** The set that signs a height, followed from the genesis by steps that each set before certified. */
 async function setAt(from: string, { chainId, validatorSet }: Genesis, height: number): Promise<ValidatorSet> {
+  // A node without a block shows no steps.
+  if (height === 1) return validatorSet;
   const { steps } = stepsAnswer(await ask<unknown>(from, '/v1/validators/steps'), 'steps');
   const { sets, fault } = followSteps(chainId, validatorSet, steps);
   if (fault !== undefined) throw new CliError(`${from} shows a step of the validator set that does not verify: ${fault}`, 1);
