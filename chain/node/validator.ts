@@ -307,7 +307,7 @@ export class Validator {
     if (votes.length > 0) this.#mesh.send(from, 'votes', encodePeerMessage('yourVotes', { votes }));
     this.#mesh.send(from, 'bulk', encodePeerMessage('status', { height: this.#chain.height }));
     this.#gossip.greet(from, this.#pool.own().map(({ id }) => id));
-    this.#snapshots.linked(from, this.#roster.nameOf(from));
+    this.#snapshots.linked(from);
     if (index >= 0) this.#driver.peerConnected(index);
   }
 

@@ -205,11 +205,12 @@ describe('a snapshot', () => {
     vi.setSystemTime(Date.now() + 60_000);
     expect(catchUp.learned(HEIGHT)).toBe(true);
     await vi.waitFor(() => expect(told).toEqual([none, none]));
-    catchUp.linked(silent.name);
+    catchUp.linked();
     expect(catchUp.learned(HEIGHT)).toBe(true);
     await vi.waitFor(() => expect(told).toEqual([none, none, none]));
     vi.setSystemTime(Date.now() + 40_000);
     linked.push(peer('second', manifest, (index) => parts[index]));
+    catchUp.linked();
     expect(catchUp.learned(HEIGHT)).toBe(true);
     vi.setSystemTime(Date.now() + 20_000);
     expect(catchUp.running).toBe(false);

@@ -29,8 +29,8 @@ export class SnapshotCatchUp {
   #running = false;
   #aloneUntil = 0;
   #notBefore = 0;
-  /** Names of the peers that were asked since the last pause, on the link that they have. */
-  readonly #asked = new Set<string>();
+  /** Since peers were asked last. The first link tells the height, so at a start only one may have been there to ask. */
+  #hasNewLink = false;
   readonly #stopped = new AbortController();
   #work: Promise<void> = Promise.resolve();
 
@@ -53,21 +53,17 @@ export class SnapshotCatchUp {
   learned(height: number): boolean {
     const { above } = this.options;
     if (this.#running || this.#stopped.signal.aborted || above === 0 || height - this.hooks.height() <= above) return this.running;
-    const sources = this.hooks.sources();
-    if (Date.now() >= this.#notBefore) {
-      this.#asked.clear();
-      this.#aloneUntil = Date.now() + ALONE_MS;
-    } else if (sources.every(({ name }) => this.#asked.has(name))) return false;
-    // The first link tells the height, so at a start only one peer may be there to ask.
-    for (const { name } of sources) this.#asked.add(name);
+    if (Date.now() >= this.#notBefore) this.#aloneUntil = Date.now() + ALONE_MS;
+    else if (!this.#hasNewLink) return false;
+    this.#hasNewLink = false;
     this.#set(true);
-    this.#work = this.#run(sources).catch((error: unknown) => this.hooks.fatal(error));
+    this.#work = this.#run().catch((error: unknown) => this.hooks.fatal(error));
     return this.running;
   }
 
-  /** The peer has a new link. */
-  linked(name: string): void {
-    this.#asked.delete(name);
+  /** A peer has a new link. */
+  linked(): void {
+    this.#hasNewLink = true;
   }
 
   /** Resolves when nothing is written any more. */
@@ -76,11 +72,11 @@ export class SnapshotCatchUp {
     await this.#work;
   }
 
-  async #run(sources: SnapshotSource[]): Promise<void> {
+  async #run(): Promise<void> {
     const { genesis, files, above } = this.options;
-    const { refused, height, known, votes } = this.hooks;
+    const { refused, sources, height, known, votes } = this.hooks;
     try {
-      const incoming = await fetchSnapshot({ genesis, known: known(), directory: files.incoming, above: height() + Math.floor(above / 2), sources, refused, stopped: this.#stopped.signal });
+      const incoming = await fetchSnapshot({ genesis, known: known(), directory: files.incoming, above: height() + Math.floor(above / 2), sources: sources(), refused, stopped: this.#stopped.signal });
       if (this.#stopped.signal.aborted) return;
       if (incoming && incoming.height <= height()) return this.#giveUp(`the blocks came sooner than the snapshot of block ${incoming.height}`);
       if (incoming) {

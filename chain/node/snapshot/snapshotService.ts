@@ -78,9 +78,9 @@ export class SnapshotService {
   }
 
   /** The peer has a new link. */
-  linked(number: number, name: string): void {
-    this.peers.linked(number);
-    this.#catchUp.linked(name);
+  linked(peer: number): void {
+    this.peers.linked(peer);
+    this.#catchUp.linked();
   }
 
   /** True when a snapshot is fetched instead of blocks. */
