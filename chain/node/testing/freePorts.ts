@@ -1,8 +1,11 @@
 // Ports on the loopback that nobody uses at the moment, below those that Linux gives to outgoing connections: one of these could take a port before its program listens.
 import { createServer } from 'node:net';
+import { workerNumber } from './config.js';
 
-const FIRST = 22_000;
-const COUNT = 4_000;
+const RANGES = 4;
+const COUNT = 1_000;
+/** Each worker has a range of its own: two would find the same port free before either's program listens. */
+const FIRST = 22_000 + (workerNumber() % RANGES) * COUNT;
 let next = Math.floor(Math.random() * COUNT);
 
 async function isFree(port: number): Promise<boolean> {
