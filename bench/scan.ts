@@ -35,7 +35,7 @@ function scanOf(set: PolicySet): { uids: string[]; reconciler: EnforcementReconc
   const facts = (i: number) => ({ ...someFacts({ namespace: { name: `ns-${i % 50}`, labels }, pod: { labels: { app: 'web' } } }), cluster: 'eu-cluster' });
   const sources = {
     client: { policySet: () => set },
-    chain: { send: refuse },
+    journal: { carryOut: refuse },
     api: { patch: refuse, delete: refuse },
     events: { record: refuse },
     running,

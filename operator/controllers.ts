@@ -20,6 +20,7 @@ import { instructedKind } from './instructed/instructedKind.js';
 import { LatestReceipts } from './instructed/latestReceipts.js';
 import { proposalParts } from './instructed/proposalParts.js';
 import { workloadKeyOf, type Informers } from './informers.js';
+import type { Journal } from './journal/journal.js';
 import type { ChainWriter } from './ledger/chainWriter.js';
 import type { LostNodes } from './node/lostNodes.js';
 import type { DecisionBook } from './ledger/decisionBook.js';
@@ -62,6 +63,7 @@ export interface Parts {
   api: KubeApi;
   client: ChainClient;
   chain: ChainWriter;
+  journal: Journal;
   informers: Informers;
   decisions: DecisionBook;
   validators: ValidatorWatch;

@@ -47,7 +47,8 @@ async function run(config: OperatorConfig): Promise<number> {
     undefined,
     new HolderWatch(),
   );
-  const leadership = new Leadership(election, { api, connect: () => kubeApiFor(config.kubeconfig), client, genesis: config.genesis, logger, metrics, identity, nodeAccounts: config.nodeAccounts, dns: config.dns });
+  const journal = { namespace: config.leaseNamespace, secret: config.key.privateKey };
+  const leadership = new Leadership(election, { api, connect: () => kubeApiFor(config.kubeconfig), client, genesis: config.genesis, logger, metrics, identity, journal, nodeAccounts: config.nodeAccounts, dns: config.dns });
   let reached = false;
   const health = createHealthServer({ notReady: () => (reached ? leadership.notReady() : 'the chain is not reached yet'), metrics: () => metrics.registry.metrics() }, SILENT_CONNECTION_MS);
   await once(health.listen(config.metricsPort, config.metricsHost), 'listening');

@@ -14,6 +14,8 @@ import { HiddenPodWatch } from './enforcement/hiddenPodWatch.js';
 import { NodeRegions } from './enforcement/nodeRegions.js';
 import { RunningPods } from './enforcement/runningPods.js';
 import type { Informers } from './informers.js';
+import { Journal } from './journal/journal.js';
+import { JournalStore, type JournalPlace } from './journal/journalStore.js';
 import { ChainClock } from './ledger/chainClock.js';
 import { ChainFeed } from './ledger/chainFeed.js';
 import { ChainWriter } from './ledger/chainWriter.js';
@@ -43,6 +45,8 @@ export interface OperatorOptions {
   books: PodBooks;
   /** Name of this process in events. */
   identity: string;
+  /** Where the next leader finds what has no receipt yet; nowhere when absent. */
+  journal?: JournalPlace;
   nodeAccounts?: NodeAccounts;
   /** Who answers pods that ask for names; pods in kube-system when absent. */
   dns?: ClusterDns | undefined;
@@ -79,6 +83,7 @@ export class Operator {
   readonly #regions: NodeRegions;
   readonly #sampler: UsageSampler;
   readonly #chain: ChainWriter;
+  readonly #journal: Journal;
   /** Nodes whose loss is being declared. */
   readonly #declaring = new Set<string>();
   #firstSweep: NodeJS.Timeout | undefined;
@@ -94,6 +99,7 @@ export class Operator {
     this.#services = new ServiceTable(client, logger, ({ serviceId }) => this.#controllers.services.queue.add(serviceId));
     const validators = new ValidatorWatch(client, genesis.consensus);
     const chain = (this.#chain = new ChainWriter(client, metrics));
+    const journal = (this.#journal = new Journal({ api, client, chain, logger, store: options.journal && new JournalStore(api, logger, options.journal) }));
     const events = new EventRecorder(api, logger, identity);
     const pod = (uid: string) => this.#running.get(uid);
     const { now } = new ChainClock(client);
@@ -105,6 +111,7 @@ export class Operator {
       api,
       client,
       chain,
+      journal,
       informers: this.#informers,
       decisions,
       validators,
@@ -135,7 +142,7 @@ export class Operator {
   /** Resolves when the local copies are complete and the controllers run. */
   async start(): Promise<void> {
     const { client, books } = this.options;
-    await Promise.all([...this.#informers.all.map((informer) => informer.start()), books.start()]);
+    await Promise.all([...this.#informers.all.map((informer) => informer.start()), books.start(), this.#journal.resume()]);
     const { height } = client.head();
     const [nodes, beats] = await Promise.all([client.listState<NodeRecord>(stateKeys.node('')), client.listState<{ name: string; time: number }>(stateKeys.beat(''))]);
     this.#lostNodes.begin(nodes.map(({ value }) => value), beats.map(({ value }) => value), height);
@@ -148,6 +155,8 @@ export class Operator {
     this.#firstSweep = setTimeout(() => void this.#sweep(), FIRST_SWEEP_MS);
     this.#sweeping = setInterval(() => {
       void this.#sweep();
+      // A former leader may have gone on for some seconds.
+      void this.#journal.resume();
       this.#watch.everything();
     }, SWEEP_MS);
     this.#listening = setInterval(() => this.#declareSilent(), SILENCE_MS);
@@ -166,6 +175,7 @@ export class Operator {
     if (!this.#stopped) for (const informer of this.#informers.all) informer.dropListeners();
     this.#stopped = true;
     await Promise.all(this.#controllers.all.map((controller) => controller.stop()));
+    await this.#journal.stop();
   }
 
   #followCluster(): void {

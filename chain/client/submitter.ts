@@ -26,7 +26,7 @@ const DECIDED = 'decided';
 /** Of what those that are asked first take as a rule; then the others are asked too. */
 const HEDGE_TIMES = 3;
 /** Refusals that pass by themselves: the validator has yet to see the block that the verdict rests on, or its pool to shrink. */
-const PASSING: ReadonlySet<string> = new Set(['UnknownPolicyHeight', 'TooFarAhead', 'MempoolFull', 'MempoolSenderFull', 'UnknownSender']);
+export const PASSING: ReadonlySet<string> = new Set(['UnknownPolicyHeight', 'TooFarAhead', 'MempoolFull', 'MempoolSenderFull', 'UnknownSender']);
 
 type Refusal = { code: string; message: string; field?: string };
 type Answer = { acknowledgement: Acknowledgement; by: string } | { refusal: Refusal } | { fault: string };

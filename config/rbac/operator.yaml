@@ -128,7 +128,14 @@ spec:
   policyName: enc-operator-nodes
   validationActions: [Deny]
 ---
-# Leader election.
+# What the operator is about to do, or has done without a receipt so far. It has no data here, so applying it again leaves that.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: enc-operator-journal
+  namespace: enc-system
+---
+# Leader election, and what one leader leaves to the next.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
@@ -142,6 +149,10 @@ rules:
     resources: [leases]
     resourceNames: [enc-operator]
     verbs: [get, watch, update]
+  - apiGroups: ['']
+    resources: [configmaps]
+    resourceNames: [enc-operator-journal]
+    verbs: [get, patch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

@@ -7,7 +7,7 @@ import { RUNTIME_LABELS } from '../../api/labels.js';
 import { sample } from '../../api/testing/samples.js';
 import { createNodeKey } from '../../chain/client/keyFile.js';
 import { TestChain } from '../../chain/ledger/testing/testChain.js';
-import { stateKeys, type WorkloadRecord } from '../../chain/types.js';
+import { stateKeys, type Payloads, type WorkloadRecord } from '../../chain/types.js';
 import { startControlPlane, type ControlPlane } from '../../e2e/cluster/controlPlane.js';
 import { kubectlFor } from '../../e2e/stack/kubectl.js';
 import { writeServiceAccountKubeconfig } from '../../e2e/stack/serviceAccountKubeconfig.js';
@@ -119,6 +119,15 @@ async function applyPolicy(name: string, action: BisoPolicy['spec']['violationAc
   await create(RESOURCES.BisoPolicy, policy);
 }
 
+const ownKubeconfig = () => path.join(plane.folder, 'operator.kubeconfig');
+async function lead(): Promise<void> {
+  own = kubeApiFromFile(ownKubeconfig());
+  const [logger, metrics] = [silentLogger(), createMetrics()];
+  informers = createInformers(own, logger, metrics);
+  operator = new Operator({ api: own, client, genesis: ledger.genesis, logger, metrics, informers, books: new PodBooks(client, logger), identity: 'test', journal: { namespace: 'enc-system', secret: 'key' } });
+  await operator.start();
+}
+
 beforeAll(async () => {
   plane = await startControlPlane({ controllerManager: true });
   admin = kubeApiFromFile(plane.kubeconfig);
@@ -127,13 +136,8 @@ beforeAll(async () => {
     expect(await kubectl(['apply', '--server-side', '-f', path.join(checkout, folder)])).toMatchObject({ code: 0 });
   for (const kind of ['EncCluster', 'Workload', 'BisoPolicy', 'TrafficRule', 'PolicyReport'] as const) await soon(() => admin.get(RESOURCES[kind].collection));
   await create(RESOURCES.Namespace, { metadata: { name: 'payments', labels: { 'enc.metanode.io/enforced': 'true' } } });
-  const file = path.join(plane.folder, 'operator.kubeconfig');
-  await writeServiceAccountKubeconfig(kubectl, { adminKubeconfig: plane.kubeconfig, namespace: 'enc-system', account: 'enc-operator', file });
-  own = kubeApiFromFile(file);
-  const metrics = createMetrics();
-  informers = createInformers(own, silentLogger(), metrics);
-  operator = new Operator({ api: own, client, genesis: ledger.genesis, logger: silentLogger(), metrics, informers, books: new PodBooks(client, silentLogger()), identity: 'test' });
-  await operator.start();
+  await writeServiceAccountKubeconfig(kubectl, { adminKubeconfig: plane.kubeconfig, namespace: 'enc-system', account: 'enc-operator', file: ownKubeconfig() });
+  await lead();
   const cluster = sample('EncCluster') as KubeObject;
   cluster.metadata.name = 'eu-cluster';
   await create(RESOURCES.EncCluster, cluster);
@@ -231,6 +235,43 @@ describe('terminate_connection', () => {
     await admin.delete(RESOURCES.BisoPolicy.path('encrypted'));
     await soon(async () => expect((await inPayments<Pod>(RESOURCES.Pod, pod.metadata.name)).metadata.labels).not.toHaveProperty(RUNTIME_LABELS.cut));
     // Pod mover was cut off too, by the same policy, and let go.
+    await gone(RESOURCES.NetworkPolicy, 'enc-cut');
+  });
+});
+
+describe('an operator that dies between what it does and its report', () => {
+  it('leaves the receipts to the next one: of a cut, a removal, a NetworkPolicy and labels', async () => {
+    await runWorkload('orphan');
+    const { name } = (await bringUp('orphan')).metadata;
+    const submit = client.submit.bind(client);
+    const lost: string[] = [];
+    const dying = vi.spyOn(client, 'submit').mockImplementation((type, payload, options) => {
+      const { object, actions } = payload as Payloads['reconcile.report'];
+      if (type !== 'reconcile.report' || !['Pod', 'NetworkPolicy', 'Namespace'].includes(object.kind)) return submit(type, payload, options);
+      lost.push(...actions);
+      return new Promise(() => undefined);
+    });
+    const wasLost = (action: string) => soon(() => expect(lost).toContainEqual(expect.stringContaining(action)));
+    await applyPolicy('orphaned', 'terminate_connection', { expression: `pod.labels["enc.metanode.io/workload"] != "orphan"` });
+    await wasLost(`cut all connections of pod ${name}`);
+    await remove(RESOURCES.NetworkPolicy, 'enc-cut');
+    await create(RESOURCES.Pod, { metadata: { name: 'unseen', namespace: 'payments' }, spec: { nodeName: 'us-1', containers: [{ name: 'main', image: 'demo:1' }] } } as KubeObject);
+    await wasLost('removed pod unseen');
+    await create(RESOURCES.Namespace, { metadata: { name: 'escapes', labels: { 'enc.metanode.io/enforced': 'true' } } });
+    await admin.patch(RESOURCES.Namespace.path('escapes'), 'application/merge-patch+json', { metadata: { labels: { 'enc.metanode.io/enforced': null } } });
+    await Promise.all([wasLost('put back'), wasLost('Mended enc-cut')]);
+    own.close();
+    void operator.stop();
+    await stopInformers(informers!);
+    dying.mockRestore();
+
+    await lead();
+    const found = () => client.statements().filter(({ reason }) => reason.endsWith('(found done afterwards)'));
+    await soon(() => expect(found().flatMap(({ details }) => (details as { actions: string[] }).actions).sort()).toEqual(lost.toSorted()));
+    await soon(async () => expect(await admin.get(RESOURCES.ConfigMap.path('enc-operator-journal', 'enc-system'))).not.toHaveProperty('data'));
+    expect(actionsOf('Pod', name)).toHaveLength(1);
+    await admin.delete(RESOURCES.Pod.path('unseen', 'payments'), { gracePeriodSeconds: 0 });
+    await admin.delete(RESOURCES.BisoPolicy.path('orphaned'));
     await gone(RESOURCES.NetworkPolicy, 'enc-cut');
   });
 });

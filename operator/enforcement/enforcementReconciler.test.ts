@@ -7,11 +7,14 @@ import { KubeError } from '../../kube/kubeError.js';
 import { aCluster, aPolicySet, euOnly, NOON, someFacts } from '../../policy/testing/builders.js';
 import { createMetrics } from '../runtime/metrics.js';
 import type { Pod } from '../../kube/kubeObject.js';
+import { journalTelling, type Tell } from '../testing/journalTelling.js';
 import { EnforcementReconciler, type EnforcementSources } from './enforcementReconciler.js';
 import { RunningPods } from './runningPods.js';
 
+const taken: Tell = async () => ({ transactionId: 'r' });
+
 /** A pod that was admitted with image app:1. */
-function stand(image: string, tell: EnforcementSources['chain']['tell'], more: object = {}) {
+function stand(image: string, tell: Tell, more: object = {}) {
   const labels = { [LABELS.enforced]: 'true' };
   const pod = { metadata: { name: 'p', namespace: 'payments', uid: 'u' }, spec: { nodeName: 'eu-1', containers: [{ name: 'main', image }] }, status: { phase: 'Running' } } as unknown as Pod;
   const running = new RunningPods();
@@ -19,7 +22,7 @@ function stand(image: string, tell: EnforcementSources['chain']['tell'], more: o
   const record = vi.fn(async () => undefined);
   const sources = {
     client: { policySet: () => aPolicySet({ clusters: [aCluster('eu-cluster')] }) },
-    chain: { tell },
+    journal: journalTelling(tell),
     api: { delete: async () => undefined },
     events: { record },
     metrics: createMetrics(),
@@ -47,13 +50,13 @@ it('while the chain stands still, too', async () => {
 
 it('and there is a receipt whatever an image is called', async () => {
   const tell = vi.fn(async (payload: object) => (payloadShapes['reconcile.report'](payload, 'payload'), { transactionId: 'r' }));
-  const { pass } = stand('ü'.repeat(2_000), tell as unknown as EnforcementSources['chain']['tell']);
+  const { pass } = stand('ü'.repeat(2_000), tell);
   expect(await pass()).toEqual({ receiptId: 'r' });
 });
 
 it('what is to be cut off is removed where no NetworkPolicy can be made, as for a quota', async () => {
   const removed = vi.fn(async () => undefined);
-  const { pass, record } = stand('app:1', (async () => ({ transactionId: 'r' })) as unknown as EnforcementSources['chain']['tell'], {
+  const { pass, record } = stand('app:1', taken, {
     client: { policySet: () => aPolicySet({ policies: [{ ...euOnly, spec: { ...euOnly.spec, violationAction: 'terminate_connection' } }] }) },
     regions: { of: async () => 'US' },
     api: { delete: removed },
@@ -69,7 +72,7 @@ it('what is to be moved is cut off where the API server does not let go of it, a
   const patched: object[] = [];
   const patch = (_path: string, _type: string, { metadata }: { metadata: { labels: object; ownerReferences?: object } }) =>
     metadata.ownerReferences ? Promise.reject(new KubeError('Forbidden', 403, 'admission webhook "theirs" denied the request')) : Promise.resolve(void patched.push(metadata.labels));
-  const { pod, pass, record } = stand('app:1', (async () => ({ transactionId: 'r' })) as unknown as EnforcementSources['chain']['tell'], {
+  const { pod, pass, record } = stand('app:1', taken, {
     client: { policySet: () => aPolicySet({ policies: [euOnly] }) },
     regions: { of: async () => 'US' },
     api: { patch },
@@ -88,7 +91,7 @@ it('what is to be moved is cut off where the API server does not let go of it, a
 it('one pod of a ReplicaSet is moved at a time, though all are judged at once and the copy of the cluster is behind', async () => {
   const moved: string[] = [];
   const patch = (path: string) => Promise.resolve(void moved.push(path.split('/').at(-1)!));
-  const { pod, running, reconciler } = stand('app:1', (async () => ({ transactionId: 'r' })) as unknown as EnforcementSources['chain']['tell'], {
+  const { pod, running, reconciler } = stand('app:1', taken, {
     client: { policySet: () => aPolicySet({ policies: [euOnly] }) },
     regions: { of: async () => 'US' },
     api: { patch },

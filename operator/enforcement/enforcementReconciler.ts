@@ -2,13 +2,12 @@
 import { boundedCache } from '../../api/boundedCache.js';
 import { GROUP, LABELS, RUNTIME_LABELS } from '../../api/labels.js';
 import type { ReceiptReference } from '../../api/index.js';
-import type { ChainClient } from '../../chain/client/types.js';
+import type { ChainClient, FinalisedResult } from '../../chain/client/types.js';
 import { compilePolicySet } from '../../policy/compiledPolicySet.js';
 import { enforcingCluster } from '../../policy/enforcingCluster.js';
 import type { AdmissionFacts } from '../../policy/types.js';
 import { guard } from '../../policy/violation.js';
-import { cutText } from '../../receipts/write/buildStatement.js';
-import type { ChainWriter } from '../ledger/chainWriter.js';
+import type { Doable, Journal } from '../journal/journal.js';
 import type { DecisionBook } from '../ledger/decisionBook.js';
 import type { PassResult, Reconciler } from '../runtime/controller.js';
 import type { EventRecorder } from '../runtime/eventRecorder.js';
@@ -28,7 +27,7 @@ import type { RunningPods } from './runningPods.js';
 
 export interface EnforcementSources {
   client: ChainClient;
-  chain: ChainWriter;
+  journal: Pick<Journal, 'carryOut'>;
   api: KubeApi;
   events: EventRecorder;
   metrics: OperatorMetrics;
@@ -54,12 +53,16 @@ export interface EnforcementSources {
 
 /** A certificate may be a block behind the pod that is seen bound. */
 const LOOK_TWICE_MS = 5_000;
-const REASON_BYTES = 1_000;
 /** By then the copy of the cluster tells of a move that has begun. */
 const TOLD_WITHIN_MS = 10_000;
 const LOOK_SOON_MS = 1_000;
 
 type Action = Exclude<Step, { do: 'nothing' | 'mark' }>;
+interface Done {
+  step: Action;
+  what: string;
+  receipt: Promise<FinalisedResult>;
+}
 const did: Record<Action['do'], string> = {
   detach: 'MigrationStarted',
   removeMoved: 'Migrated',
@@ -176,15 +179,16 @@ export class EnforcementReconciler implements Reconciler {
       this.#show(pod, { judgement, ...(action ? { action } : {}) });
       return step.do === 'mark' ? { quiet: 'its region is marked' } : { quiet: step.why, ...(step.againMs === undefined ? {} : { againMs: step.againMs }) };
     }
-    const { done, what } = await this.#asFarAsNeeded(pod, step);
-    if (what === undefined) return this.#forget(pod.metadata.uid, 'the pod is gone');
+    const done = await this.#asFarAsNeeded(pod, judgement, step);
+    if (!done) return this.#forget(pod.metadata.uid, 'the pod is gone');
     let receipt: ReceiptReference | undefined;
     try {
-      receipt = await this.#report(pod, judgement, what);
+      const { transactionId: id, height } = await done.receipt;
+      receipt = { id, height };
       return { receiptId: receipt.id };
     } finally {
       // Also where the chain does not answer: whoever misses the pod is told why.
-      await this.#tell(pod, judgement, { action: did[done.do], what, receipt });
+      await this.#tell(pod, judgement, { action: did[done.step.do], what: done.what, receipt });
     }
   }
 
@@ -196,54 +200,57 @@ export class EnforcementReconciler implements Reconciler {
   }
 
   /** What the API server does not let be moved, as for somebody's webhook, is cut off; and what it does not let be cut off, as for a quota, goes. */
-  async #asFarAsNeeded(pod: Pod, step: Action): Promise<{ done: Action; what: string | undefined }> {
-    try {
-      return { done: step, what: await this.#carryOut(pod, step) };
-    } catch (error) {
-      const isCut = pod.metadata.labels?.[RUNTIME_LABELS.cut] === 'true';
-      if (isCut || !isKubeError(error, 'Forbidden', 'Invalid')) throw error;
-      if (step.do === 'detach') {
-        this.#turns.delete(step.controller);
-        return this.#asFarAsNeeded(pod, { do: 'cut' });
-      }
-      if (step.do !== 'cut') throw error;
-      const done: Action = { do: 'stop', why: `it cannot be cut off: ${error.message}` };
-      return { done, what: await this.#carryOut(pod, done) };
-    }
+  async #asFarAsNeeded(pod: Pod, judgement: Judgement, step: Action): Promise<Done | undefined> {
+    const deed = { ...aboutPod(pod, judgement), ...this.#deedOf(pod, step) };
+    const { faults, receipt } = await this.sources.journal.carryOut([deed]);
+    if (faults.size === 0) return receipt && { step, what: deed.action, receipt };
+    const error = faults.get(deed);
+    const isCut = pod.metadata.labels?.[RUNTIME_LABELS.cut] === 'true';
+    if (isCut || !isKubeError(error, 'Forbidden', 'Invalid')) throw error;
+    if (step.do === 'cut') return this.#asFarAsNeeded(pod, judgement, { do: 'stop', why: `it cannot be cut off: ${error.message}` });
+    if (step.do !== 'detach') throw error;
+    this.#turns.delete(step.controller);
+    return this.#asFarAsNeeded(pod, judgement, { do: 'cut' });
   }
 
-  /** What was done, for the receipt; undefined when the pod is gone. */
-  async #carryOut(pod: Pod, step: Action): Promise<string | undefined> {
-    const { name, namespace } = pod.metadata;
+  /** There is nothing to do when the pod is gone. */
+  #deedOf(pod: Pod, step: Action): Pick<Doable, 'action' | 'trace' | 'do'> {
+    const { name, namespace, uid, resourceVersion } = pod.metadata;
+    const on = { kind: 'Pod', namespace, name, uid, unlessAt: resourceVersion } as const;
+    const labelling = (labels: object, more: object = {}) => ({ trace: { ...on, has: { metadata: { labels } } }, do: () => this.#patch(pod, { labels, ...more }) });
+    const removing = (why: string | undefined, options?: object) => ({
+      action: `removed pod ${name} from ${pod.spec.nodeName}${why === undefined ? '' : `, for ${why}`}`,
+      trace: { ...on, has: 'gone' } as const,
+      do: () => this.#delete(pod, options),
+    });
     switch (step.do) {
       case 'detach': {
         const labels = { ...Object.fromEntries(TEMPLATE_HASHES.map((label) => [label, null])), [RUNTIME_LABELS.moving]: step.controller };
         // Its ReplicaSet would take its name off the pod, which then outlived it and held up the deletion of its Workload.
         const ownerReferences = pod.metadata.ownerReferences?.map(({ apiVersion, kind, name: owner, uid }) => ({ apiVersion, kind, name: owner, uid }));
-        const done = await this.#patch(pod, { labels, ownerReferences, annotations: step.annotations });
-        return done && `let go of pod ${name}, which runs on until the one that its ReplicaSet makes is placed on an allowed node and ready`;
+        const action = `let go of pod ${name}, which runs on until the one that its ReplicaSet makes is placed on an allowed node and ready`;
+        return { action, ...labelling(labels, { ownerReferences, annotations: step.annotations }) };
       }
-      case 'removeMoved': {
-        const why = step.replacedBy ? `pod ${step.replacedBy.metadata.name} serves on ${step.replacedBy.spec.nodeName}` : 'its ReplicaSet wants no other in its place';
-        return (await this.#delete(pod)) ? `removed pod ${name} from ${pod.spec.nodeName}, for ${why}` : undefined;
+      case 'removeMoved':
+        return removing(step.replacedBy ? `pod ${step.replacedBy.metadata.name} serves on ${step.replacedBy.spec.nodeName}` : 'its ReplicaSet wants no other in its place');
+      case 'cut': {
+        const { trace, do: label } = labelling({ [RUNTIME_LABELS.cut]: 'true' });
+        return { action: `cut all connections of pod ${name} by NetworkPolicy`, trace, do: () => this.sources.cutOff(namespace).then(label) };
       }
-      case 'cut':
-        await this.sources.cutOff(namespace);
-        return (await this.#patch(pod, { labels: { [RUNTIME_LABELS.cut]: 'true' } })) && `cut all connections of pod ${name} by NetworkPolicy`;
       case 'restore':
-        return (await this.#patch(pod, { labels: { [RUNTIME_LABELS.cut]: null } })) && `let pod ${name} have connections again`;
+        return { action: `let pod ${name} have connections again`, ...labelling({ [RUNTIME_LABELS.cut]: null }) };
       case 'stop':
-        return (await this.#delete(pod, { gracePeriodSeconds: graceOf(pod) })) ? `removed pod ${name} from ${pod.spec.nodeName}${step.why === undefined ? '' : `, for ${step.why}`}` : undefined;
+        return removing(step.why, { gracePeriodSeconds: graceOf(pod) });
     }
   }
 
-  async #patch({ metadata: { name, namespace, uid } }: Pod, metadata: object): Promise<true | undefined> {
+  async #patch({ metadata: { name, namespace, uid } }: Pod, metadata: object): Promise<boolean> {
     try {
       await this.sources.api.patch(RESOURCES.Pod.path(name, namespace), 'application/merge-patch+json', { metadata: { uid, ...metadata } });
       return true;
     } catch (error) {
       // Another uid: the pod is another one by now.
-      if (isKubeError(error, 'NotFound', 'Conflict')) return undefined;
+      if (isKubeError(error, 'NotFound', 'Conflict')) return false;
       throw error;
     }
   }
@@ -259,20 +266,6 @@ export class EnforcementReconciler implements Reconciler {
     }
   }
 
-  async #report(pod: Pod, { because }: Judgement, what: string): Promise<ReceiptReference> {
-    const { namespace, name, uid } = pod.metadata;
-    const rule = because ? [because.kind, because.name, because.rule].filter(Boolean).join('/') : '';
-    const reason = because ? `${rule}: ${because.message}` : 'policy allows it again';
-    const { transactionId, height } = await this.sources.chain.tell({
-      object: { kind: 'Pod', namespace, name, uid },
-      generation: 0,
-      outcome: 'applied',
-      reason: cutText(reason, REASON_BYTES),
-      actions: [cutText(what, 500)],
-    });
-    return { id: transactionId, height };
-  }
-
   #show(pod: Pod, judged: { judgement: Judgement; action?: { did: string; receipt?: ReceiptReference } }): void {
     this.sources.running.setJudged(pod.metadata.uid, { pod: pod.metadata.name, ...judged });
     this.sources.found(pod);
@@ -283,6 +276,11 @@ export class EnforcementReconciler implements Reconciler {
     this.sources.running.setJudged(uid, undefined);
     return { quiet };
   }
+}
+
+function aboutPod({ metadata: { namespace, name, uid } }: Pod, { because }: Judgement): Pick<Doable, 'object' | 'reason'> {
+  const reason = because ? `${[because.kind, because.name, because.rule].filter(Boolean).join('/')}: ${because.message}` : 'policy allows it again';
+  return { object: { kind: 'Pod', namespace, name, uid }, reason };
 }
 
 const graceOf = ({ spec }: Pod): number => Math.min(Number(spec['terminationGracePeriodSeconds'] ?? STOP_WITHIN_S), STOP_WITHIN_S);

@@ -1,6 +1,7 @@
 // Labels that were changed while no operator looked are known from what pods of the namespace were admitted under.
 import { expect, it, vi } from 'vitest';
 import { aPolicySet } from '../../policy/testing/builders.js';
+import { journalTelling } from '../testing/journalTelling.js';
 import { NamespaceReconciler, type NamespaceSources } from './namespaceReconciler.js';
 
 const enforced = { 'enc.metanode.io/enforced': 'true' };
@@ -8,7 +9,7 @@ const enforced = { 'enc.metanode.io/enforced': 'true' };
 function start(labels: Record<string, string>) {
   const patch = vi.fn(() => Promise.resolve());
   const live = { metadata: { name: 'payments', uid: 'u', labels } };
-  const sources = { client: { policySet: () => aPolicySet() }, chain: { tell: async () => ({ transactionId: 'r' }) }, api: { patch }, events: { record: async () => undefined }, namespaces: { get: () => live } };
+  const sources = { client: { policySet: () => aPolicySet() }, journal: journalTelling(), api: { patch }, events: { record: async () => undefined }, namespaces: { get: () => live } };
   const reconciler = new NamespaceReconciler(sources as unknown as NamespaceSources);
   reconciler.see(live);
   return { reconciler, patch };

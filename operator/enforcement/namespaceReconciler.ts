@@ -3,7 +3,7 @@ import { enforcingCluster } from '../../policy/enforcingCluster.js';
 import { lawsEscaped } from '../../policy/namespaceLaws.js';
 import type { ChainClient } from '../../chain/client/types.js';
 import type { PolicySet } from '../../policy/types.js';
-import type { ChainWriter } from '../ledger/chainWriter.js';
+import type { Doable, Journal } from '../journal/journal.js';
 import type { PassResult, Reconciler } from '../runtime/controller.js';
 import type { EventRecorder } from '../runtime/eventRecorder.js';
 import type { Informer } from '../../kube/informer.js';
@@ -15,7 +15,7 @@ type Labels = Readonly<Record<string, string>>;
 
 export interface NamespaceSources {
   client: Pick<ChainClient, 'policySet'>;
-  chain: Pick<ChainWriter, 'tell'>;
+  journal: Pick<Journal, 'carryOut'>;
   api: Pick<KubeApi, 'patch'>;
   events: Pick<EventRecorder, 'record'>;
   namespaces: Pick<Informer<KubeObject>, 'get'>;
@@ -72,21 +72,19 @@ export class NamespaceReconciler implements Reconciler {
   async #putBack(live: KubeObject, lawful: Labels, escaped: readonly string[]): Promise<PassResult> {
     const { name, uid = '', labels = {} } = live.metadata;
     const changed = Object.keys({ ...labels, ...lawful }).filter((key) => labels[key] !== lawful[key]);
-    try {
-      const back = Object.fromEntries(changed.map((key) => [key, lawful[key] ?? null]));
-      await this.sources.api.patch(RESOURCES.Namespace.path(name), 'application/merge-patch+json', { metadata: { uid, labels: back } });
-    } catch (error) {
-      if (isKubeError(error, 'NotFound', 'Conflict')) return { quiet: 'it is another one by now' };
-      throw error;
-    }
+    const back = Object.fromEntries(changed.map((key) => [key, lawful[key] ?? null]));
     const reason = `labels of namespace ${name} were changed past admission, which took it out of ${escaped.join(', ')}; put back`;
-    const { transactionId } = await this.sources.chain.tell({
+    const deed: Doable = {
       object: { kind: 'Namespace', namespace: '', name, uid },
-      generation: 0,
-      outcome: 'applied',
-      reason: reason.slice(0, 1_000),
-      actions: [`put back ${changed.join(', ')}`.slice(0, 500)],
-    });
+      reason,
+      action: `put back ${changed.join(', ')}`,
+      trace: { kind: 'Namespace', name, uid, has: { metadata: { labels: back } } },
+      do: () => this.sources.api.patch(RESOURCES.Namespace.path(name), 'application/merge-patch+json', { metadata: { uid, labels: back } }).then(() => true),
+    };
+    const { faults, receipt } = await this.sources.journal.carryOut([deed]);
+    if (isKubeError(faults.get(deed), 'NotFound', 'Conflict')) return { quiet: 'it is another one by now' };
+    if (!receipt) throw faults.get(deed);
+    const { transactionId } = await receipt;
     await this.sources.events.record(live, { type: 'Warning', reason: 'LabelsPutBack', note: `${reason} (receipt ${transactionId})`, action: 'Enforce' });
     return { receiptId: transactionId };
   }

@@ -7,6 +7,7 @@ import type { AdmissionFacts } from '../../policy/types.js';
 import { KubeError } from '../../kube/kubeError.js';
 import type { Pod } from '../../kube/kubeObject.js';
 import { NoticeBook, TOLD_WITHIN_MS } from '../notices/noticeBook.js';
+import { journalTelling } from '../testing/journalTelling.js';
 import { NetworkGate } from './networkGate.js';
 import { CUT_POLICY, LIGHTS_ANNOTATION, MANAGED, type NetworkPolicy } from './networkPolicies.js';
 import { NetworkReconciler, type NetworkSources } from './networkReconciler.js';
@@ -47,7 +48,7 @@ function start(set = aPolicySet(), admitted: Record<string, AdmissionFacts> = {}
   const reconciler = new NetworkReconciler({
     client: { policySet: () => inForce.set },
     gate: new NetworkGate({ pass: (namespace) => gated.passes.push(namespace), wake: (uid) => gated.woken.push(uid) }),
-    chain: { tell: async () => ({ transactionId: 'r' }) },
+    journal: journalTelling(),
     api,
     metrics: { networkPolicies: { inc: () => undefined } },
     running,

@@ -7,14 +7,14 @@ import { enforcedByNetwork } from '../../api/networkEnforces.js';
 import type { ChainClient } from '../../chain/client/types.js';
 import { enforcingCluster } from '../../policy/enforcingCluster.js';
 import type { AdmissionFacts, PolicySet } from '../../policy/types.js';
-import { cutText } from '../../receipts/write/buildStatement.js';
-import type { ChainWriter } from '../ledger/chainWriter.js';
+import type { Trace } from '../journal/deed.js';
+import type { Doable, Journal } from '../journal/journal.js';
 import type { Informer } from '../../kube/informer.js';
 import type { PassResult, Reconciler } from '../runtime/controller.js';
 import { describeError } from '../../kube/describeError.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
 import { isKubeError, isTooLarge } from '../../kube/kubeError.js';
-import { RESOURCES, type Pod } from '../../kube/kubeObject.js';
+import { keyOf, RESOURCES, type Pod } from '../../kube/kubeObject.js';
 import type { OperatorMetrics } from '../runtime/metrics.js';
 import { serverSideApply } from '../../kube/serverSideApply.js';
 import { mergePatch } from '../runtime/statusWriter.js';
@@ -30,7 +30,7 @@ import type { RunningPods } from './runningPods.js';
 
 export interface NetworkSources {
   client: ChainClient;
-  chain: ChainWriter;
+  journal: Pick<Journal, 'carryOut'>;
   api: KubeApi;
   metrics: OperatorMetrics;
   running: RunningPods;
@@ -48,10 +48,24 @@ export interface NetworkSources {
   now: () => number;
 }
 
-interface Change {
+interface Change extends Doable {
   code: 'Made' | 'Changed' | 'Mended' | 'Removed';
-  policy: NetworkPolicy;
 }
+
+const contentOf = ({ spec, metadata }: NetworkPolicy) => ({ spec, lights: metadata.annotations?.[LIGHTS_ANNOTATION] });
+
+function changeOf(code: Change['code'], policy: NetworkPolicy, trace: Pick<Trace, 'uid' | 'unlessAt' | 'has'>, write: Doable['do']): Change {
+  const { name, namespace = '' } = policy.metadata;
+  return {
+    code,
+    object: { kind: 'NetworkPolicy', namespace, name, uid: '' },
+    reason: code === 'Mended' ? `somebody changed or deleted ${name}; put right` : 'the traffic light of the data in this namespace',
+    action: `${code} ${name}: ${contentOf(policy).lights ?? 'no traffic'}`,
+    trace: { kind: 'NetworkPolicy', namespace, name, ...trace },
+    do: write,
+  };
+}
+
 /** Pods that ask the same are answered alike; `asked`: keys of the labels that matter. Without them an expression may read anything of the pod, and who made it. */
 function questionOf({ data, pod, user }: AdmissionFacts, asked: ReadonlySet<string> | undefined): string {
   const sender = asked ? [...asked].map((key) => pod!.labels[key] ?? null) : [pod, user];
@@ -155,23 +169,21 @@ export class NetworkReconciler implements Reconciler {
   async reconcile(namespace: string): Promise<PassResult> {
     const set = this.sources.client.policySet();
     const wanted = await this.#wanted(namespace, set);
-    const changes: Change[] = [];
     const faults = new Map<string, unknown>();
+    const unwanted = this.#present(namespace).filter((policy) => !this.#isCutting(policy) && !wanted.policies.some(({ metadata }) => metadata.name === policy.metadata.name));
+    const changes = unwanted.map((policy) => this.#removal(policy));
     // Each by itself: whoever keeps one from being made or removed, as by a quota, keeps no other.
-    const attempt = async ({ metadata }: NetworkPolicy, writing: Promise<Change | undefined>): Promise<void> => {
-      const change = await writing.catch((error: unknown) => void faults.set(metadata.name, error));
+    for (const policy of wanted.policies) {
+      const change = this.#changeTo(policy);
       if (change) changes.push(change);
-    };
-    for (const policy of this.#present(namespace)) {
-      const { name } = policy.metadata;
-      // Asked for since it was decided what is wanted.
-      const isCutting = name === CUT_POLICY && (this.#cutting.get(namespace) ?? 0) > this.sources.now();
-      if (!isCutting && !wanted.policies.some(({ metadata }) => metadata.name === name)) await attempt(policy, this.#remove(policy));
+      else await this.#keep(policy).catch((error: unknown) => faults.set(policy.metadata.name, error));
     }
-    for (const policy of wanted.policies) await attempt(policy, this.#apply(policy));
+    const outcome = await this.sources.journal.carryOut(changes);
+    for (const [{ object }, error] of outcome.faults) faults.set(object.name, error);
+    for (const { code } of outcome.done) this.sources.metrics.networkPolicies.inc({ code });
     this.sources.gate.wrote(namespace, set, writtenOf(wanted.asked, faults));
     const again = wanted.nextEnd === undefined ? {} : { againMs: Math.min(LONGEST_WAIT_MS, Math.max(0, wanted.nextEnd - this.sources.now())) };
-    const receipt = changes.length > 0 ? { receiptId: await this.#report(namespace, changes) } : { quiet: 'its NetworkPolicies are as the traffic light wants them' };
+    const receipt = outcome.receipt ? { receiptId: (await outcome.receipt).transactionId } : { quiet: 'its NetworkPolicies are as the traffic light wants them' };
     for (const fault of faults.values()) throw fault;
     return { ...receipt, ...again };
   }
@@ -190,7 +202,9 @@ export class NetworkReconciler implements Reconciler {
   /** Before a pod is labelled: so that it is cut off from the moment on at which it is. */
   async cutOff(namespace: string): Promise<void> {
     this.#cutting.set(namespace, this.sources.now() + LABELLED_WITHIN_MS);
-    await this.#apply(cutPolicy(namespace));
+    const policy = cutPolicy(namespace);
+    // The pod's receipt tells of it.
+    await (this.#changeTo(policy)?.do() ?? this.#keep(policy));
   }
 
   isKeptOpen(namespace: string): boolean {
@@ -274,26 +288,40 @@ export class NetworkReconciler implements Reconciler {
     }
   }
 
-  async #apply(policy: NetworkPolicy): Promise<Change | undefined> {
-    const { name, namespace = '' } = policy.metadata;
-    const key = `${namespace}/${name}`;
+  /** Its cut was asked for, which may have been since it was decided what is wanted. */
+  #isCutting({ metadata: { name, namespace = '' } }: NetworkPolicy): boolean {
+    return name === CUT_POLICY && (this.#cutting.get(namespace) ?? 0) > this.sources.now();
+  }
+
+  #removal(policy: NetworkPolicy): Change {
+    return changeOf('Removed', policy, { uid: policy.metadata.uid, has: 'gone' }, async () => !this.#isCutting(policy) && this.#remove(policy).then(() => true));
+  }
+
+  /** Undefined where it is as wanted. */
+  #changeTo(policy: NetworkPolicy): Change | undefined {
+    const key = keyOf(policy);
     const live = this.sources.networkPolicies.get(key);
-    const content = { spec: policy.spec, lights: policy.metadata.annotations?.[LIGHTS_ANNOTATION] };
-    const asWanted = live !== undefined && isDeepStrictEqual(live.spec, policy.spec) && live.metadata.annotations?.[LIGHTS_ANNOTATION] === content.lights;
-    if (asWanted) {
-      // Who was told of the flows changes nothing about them.
-      const { metadata } = noticesOf(live) === noticesOf(policy) ? live : await this.#made(policy, live);
-      this.#applied.set(key, { content, version: metadata.resourceVersion });
-      return undefined;
-    }
-    const { resourceVersion: version } = (await this.#takeAway(await this.#made(policy, live), policy)).metadata;
+    const content = contentOf(policy);
+    if (live && isDeepStrictEqual(contentOf(live), content)) return undefined;
     const before = this.#applied.get(key);
-    this.#applied.set(key, { content, version });
-    if (before === undefined || !isDeepStrictEqual(before.content, content)) return { code: live ? 'Changed' : 'Made', policy };
-    // Nothing was to be put right: the watch has yet to tell of what was written last.
-    if (before.version === version) return undefined;
-    if (name === CUT_POLICY) this.#reopened.set(namespace, (this.#reopened.get(namespace) ?? 0) + 1);
-    return { code: 'Mended', policy };
+    const isMend = before !== undefined && isDeepStrictEqual(before.content, content);
+    const has = { metadata: { annotations: { [LIGHTS_ANNOTATION]: content.lights ?? null } }, spec: mergePatch(live?.spec ?? {}, policy.spec) };
+    return changeOf(isMend ? 'Mended' : live ? 'Changed' : 'Made', policy, { unlessAt: before?.version, has }, async () => {
+      const { resourceVersion: version } = (await this.#takeAway(await this.#made(policy, live), policy)).metadata;
+      // Nothing was to be put right: the watch has yet to tell of what was written last.
+      const isSame = this.#applied.get(key)?.version === version;
+      this.#applied.set(key, { content, version });
+      const { name, namespace = '' } = policy.metadata;
+      if (isMend && !isSame && name === CUT_POLICY) this.#reopened.set(namespace, (this.#reopened.get(namespace) ?? 0) + 1);
+      return !(isMend && isSame);
+    });
+  }
+
+  /** Of one that is as wanted: who was told of the flows changes nothing about them. */
+  async #keep(policy: NetworkPolicy): Promise<void> {
+    const live = this.sources.networkPolicies.get(keyOf(policy))!;
+    const { metadata } = noticesOf(live) === noticesOf(policy) ? live : await this.#made(policy, live);
+    this.#applied.set(keyOf(policy), { content: contentOf(policy), version: metadata.resourceVersion });
   }
 
   /** Anew where somebody has filled its annotations or labels until ours do not fit any more. */
@@ -316,7 +344,7 @@ export class NetworkReconciler implements Reconciler {
     return this.sources.api.patch<NetworkPolicy>(RESOURCES.NetworkPolicy.path(name, namespace), 'application/merge-patch+json', { metadata: { uid }, spec: patch });
   }
 
-  async #remove(policy: NetworkPolicy): Promise<Change> {
+  async #remove(policy: NetworkPolicy): Promise<void> {
     const { name, namespace, uid, finalizers = [] } = policy.metadata;
     const path = RESOURCES.NetworkPolicy.path(name, namespace);
     try {
@@ -327,19 +355,5 @@ export class NetworkReconciler implements Reconciler {
       if (!isKubeError(error, 'NotFound', 'Conflict')) throw error;
     }
     this.#applied.delete(`${namespace}/${name}`);
-    return { code: 'Removed', policy };
-  }
-
-  async #report(namespace: string, changes: readonly Change[]): Promise<string> {
-    for (const { code } of changes) this.sources.metrics.networkPolicies.inc({ code });
-    const mended = changes.filter(({ code }) => code === 'Mended').map(({ policy }) => policy.metadata.name);
-    const { transactionId } = await this.sources.chain.tell({
-      object: { kind: 'NetworkPolicy', namespace, name: changes[0]!.policy.metadata.name, uid: '' },
-      generation: 0,
-      outcome: 'applied',
-      reason: mended.length > 0 ? `somebody changed or deleted ${mended.join(', ')}; put right` : 'the traffic light of the data in this namespace',
-      actions: changes.slice(0, 16).map(({ code, policy }) => cutText(`${code} ${policy.metadata.name}: ${policy.metadata.annotations?.[LIGHTS_ANNOTATION] ?? 'no traffic'}`, 500)),
-    });
-    return transactionId;
   }
 }

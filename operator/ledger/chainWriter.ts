@@ -1,14 +1,11 @@
 // Sends a transaction and waits until it is verified final; a refusal by the ledger is an answer, not an error.
 import { ChainError } from '../../chain/client/chainError.js';
-import type { ChainClient, FinalisedResult, Submission } from '../../chain/client/types.js';
+import type { ChainClient, FinalisedResult, Submission, SubmitOptions } from '../../chain/client/types.js';
 import type { Payloads, TransactionType } from '../../chain/types.js';
 import { describeError } from '../../kube/describeError.js';
 import type { OperatorMetrics } from '../runtime/metrics.js';
 
 const FINALITY_MS = 30_000;
-const AGAIN_MS = 10_000;
-/** With these it may be in no block ever; after a timeout it will come into one. Told twice is better than never. */
-const NOT_TAKEN: ReadonlySet<string> = new Set(['Unreachable', 'Expired']);
 
 export class ChainWriter {
   /** Since the last block, by what they ask: taken by validators, and not final when their time was over. */
@@ -20,10 +17,10 @@ export class ChainWriter {
   ) {}
 
   /** Rejects with ChainError: Unreachable, Refused, Timeout or Expired. After those the transaction may still be executed: read the ledger again. */
-  async send<T extends TransactionType>(type: T, payload: Payloads[T]): Promise<FinalisedResult> {
+  async send<T extends TransactionType>(type: T, payload: Payloads[T], options?: SubmitOptions): Promise<FinalisedResult> {
     const stopTimer = this.metrics.finalitySeconds.startTimer({ type });
     try {
-      const result = await this.#ask(type, payload);
+      const result = await this.#ask(type, payload, options);
       this.metrics.transactions.inc({ type, code: result.code });
       stopTimer();
       return result;
@@ -34,27 +31,17 @@ export class ChainWriter {
   }
 
   /** While the chain stands still, who asks the same again waits for the same transaction: else it would have thousands of each to execute after a night. What was done is told each time. */
-  async #ask<T extends TransactionType>(type: T, payload: Payloads[T]): Promise<FinalisedResult> {
+  async #ask<T extends TransactionType>(type: T, payload: Payloads[T], options?: SubmitOptions): Promise<FinalisedResult> {
     const { height } = this.client.head();
     if (this.#open.height !== height) this.#open = { height, submissions: new Map() };
     const { submissions } = this.#open;
     const asked = JSON.stringify([type, payload]);
-    const submission = (type === 'reconcile.report' ? undefined : submissions.get(asked)) ?? (await this.client.submit(type, payload));
+    const submission = (type === 'reconcile.report' ? undefined : submissions.get(asked)) ?? (await this.client.submit(type, payload, options));
     submissions.delete(asked);
     try {
       return await submission.finalised(FINALITY_MS);
     } catch (error) {
       if (error instanceof ChainError && error.code === 'Timeout') submissions.set(asked, submission);
-      throw error;
-    }
-  }
-
-  /** The same of something that is done and will not be done again: where no validators take the report, it is sent until they do, whatever becomes of the pass. */
-  async tell(payload: Payloads['reconcile.report']): Promise<FinalisedResult> {
-    try {
-      return await this.send('reconcile.report', payload);
-    } catch (error) {
-      if (error instanceof ChainError && NOT_TAKEN.has(error.code)) setTimeout(() => void this.tell(payload).catch(() => undefined), AGAIN_MS).unref();
       throw error;
     }
   }

@@ -7,6 +7,7 @@ import type { EventInput } from '../runtime/eventRecorder.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
 import type { KubeObject, Pod, Service } from '../../kube/kubeObject.js';
 import { createMetrics } from '../runtime/metrics.js';
+import { journalTelling } from '../testing/journalTelling.js';
 import { MemoryChain } from '../testing/memoryChain.js';
 import { pod, service } from '../testing/meshObjects.js';
 import type { EndpointSlice } from './endpointSlices.js';
@@ -27,7 +28,7 @@ function world() {
   };
   const reconciler = new ServiceReconciler({
     api: { patch } as unknown as KubeApi,
-    chain: new ChainWriter(client, createMetrics()),
+    journal: journalTelling((report) => new ChainWriter(client, createMetrics()).send('reconcile.report', report)),
     events: { record: (_object, event) => Promise.resolve(void events.push(event)) },
     services: { get: () => now.service },
     endpointSlices: { byIndex: () => [...slices.values()] },

@@ -1,8 +1,8 @@
 // Leads the calls of each Service that asks for it where the chain decided, by EndpointSlices: gather → decide → apply. Keys are namespace/name.
 import { boundedCache } from '../../api/boundedCache.js';
 import { COMMITTED_LABELS } from '../../api/labels.js';
-import type { ChainClient } from '../../chain/client/types.js';
-import type { ChainWriter } from '../ledger/chainWriter.js';
+import type { ChainClient, FinalisedResult } from '../../chain/client/types.js';
+import type { Doable, Journal } from '../journal/journal.js';
 import type { NodeAccounts } from '../ledger/nodeAccounts.js';
 import { nodesOf, type Resolved } from '../resolver/serviceTable.js';
 import type { PassResult, Reconciler } from '../runtime/controller.js';
@@ -17,7 +17,7 @@ import { changedSlices, slicesOf, type EndpointSlice } from './endpointSlices.js
 
 export interface ServiceSources {
   api: KubeApi;
-  chain: Pick<ChainWriter, 'tell'>;
+  journal: Pick<Journal, 'carryOut'>;
   events: Pick<EventRecorder, 'record'>;
   services: Pick<Informer<Service>, 'get'>;
   /** Those that the operator made, by the Service that they are of. */
@@ -30,7 +30,6 @@ export interface ServiceSources {
   nodeAccounts: NodeAccounts;
 }
 
-const MOST_ACTIONS = 16;
 /** Kubernetes keeps events for an hour: what is still wrong then is told again. */
 const TOLD_MS = 10 * 60_000;
 const TELL_AGAIN_MS = 30 * 60_000;
@@ -43,7 +42,7 @@ export class ServiceReconciler implements Reconciler {
   constructor(private readonly sources: ServiceSources) {}
 
   async reconcile(key: string): Promise<PassResult> {
-    const { api, services, endpointSlices, nodes, podsIn } = this.sources;
+    const { journal, services, endpointSlices, nodes, podsIn } = this.sources;
     const service = services.get(key);
     if (!service) return { quiet: 'it is gone, and its EndpointSlices with it' };
     const present = endpointSlices.byIndex(key);
@@ -52,12 +51,14 @@ export class ServiceReconciler implements Reconciler {
     const believed = await this.#believed(service, decided);
     const decision = decide({ service, pods: podsIn(service.metadata.namespace), decided, believed, present, isCommitted, now: Date.now() });
     const changes = changedSlices(slicesOf(service, decision.targets), present);
-    for (const slice of changes) await serverSideApply(api, RESOURCES.EndpointSlice, slice);
+    const reason = this.#reasonOf(key, decision);
+    const { faults, receipt } = await journal.carryOut(changes.map((slice) => this.#deedOf(service, slice, reason)));
+    for (const fault of faults.values()) throw fault;
     await this.#tell(service, decision.faults);
     const againMs = decision.againMs ?? (decision.faults.length > 0 ? TELL_AGAIN_MS : undefined);
     const again = againMs === undefined ? {} : { againMs };
-    if (changes.length === 0) return { quiet: 'its calls go where the chain decided', ...again };
-    return { receiptId: await this.#report(service, decision, changes), ...again };
+    if (!receipt) return { quiet: 'its calls go where the chain decided', ...again };
+    return { receiptId: await this.#shared(service, reason, await receipt), ...again };
   }
 
   /** What pods serve, the operator sees itself. */
@@ -75,18 +76,24 @@ export class ServiceReconciler implements Reconciler {
     for (const { code, message } of faults) await this.sources.events.record(service, { type: 'Warning', reason: code, note: message, action: 'ShareCalls' });
   }
 
-  async #report(service: Service, { targets }: MeshDecision, changes: readonly EndpointSlice[]): Promise<string> {
-    const { name, namespace, uid } = service.metadata;
-    const height = this.sources.decided(`${namespace}/${name}`)?.height;
+  #reasonOf(key: string, { targets }: MeshDecision): string {
+    const height = this.sources.decided(key)?.height;
     const served = [...new Set(targets.map(({ pod, address }) => pod?.name ?? address))];
-    const reason = `calls go to ${served.length > 0 ? served.join(', ') : 'nobody'}${height === undefined ? '' : `, as block ${height} decided`}`.slice(0, 1_000);
-    const { transactionId } = await this.sources.chain.tell({
+    return `calls go to ${served.length > 0 ? served.join(', ') : 'nobody'}${height === undefined ? '' : `, as block ${height} decided`}`.slice(0, 1_000);
+  }
+
+  #deedOf({ metadata: { name, namespace, uid } }: Service, slice: EndpointSlice, reason: string): Doable {
+    const { metadata, endpoints, ports } = slice;
+    return {
       object: { kind: 'Service', namespace, name, uid },
-      generation: 0,
-      outcome: 'applied',
       reason,
-      actions: changes.slice(0, MOST_ACTIONS).map(({ metadata, endpoints }) => `EndpointSlice ${metadata.name}: ${(endpoints ?? []).flatMap(({ addresses }) => addresses).join(', ') || 'empty'}`.slice(0, 500)),
-    });
+      action: `EndpointSlice ${metadata.name}: ${(endpoints ?? []).flatMap(({ addresses }) => addresses).join(', ') || 'empty'}`,
+      trace: { kind: 'EndpointSlice', namespace, name: metadata.name, has: { ports, endpoints: endpoints?.map(({ addresses, conditions }) => ({ addresses, conditions })) } },
+      do: () => serverSideApply(this.sources.api, RESOURCES.EndpointSlice, slice).then(() => true),
+    };
+  }
+
+  async #shared(service: Service, reason: string, { transactionId }: FinalisedResult): Promise<string> {
     await this.sources.events.record(service, { type: 'Normal', reason: 'CallsShared', note: `${reason} (receipt ${transactionId})`, action: 'ShareCalls' });
     return transactionId;
   }

@@ -1,7 +1,7 @@
 // A ChainClient over a ledger in memory, for tests: each turn's submissions make one block, finalised at once; faults can be injected.
 import { randomUUID } from 'node:crypto';
 import { assemblePolicySet } from '../../chain/client/assemblePolicySet.js';
-import type { ChainClient, FinalisedResult, Submission, VerifiedState } from '../../chain/client/types.js';
+import type { ChainClient, FinalisedResult, Submission, SubmitOptions, VerifiedState } from '../../chain/client/types.js';
 import {
   stateKeys,
   type FinalisedBlock,
@@ -60,13 +60,12 @@ export class MemoryChain implements ChainClient {
     return Promise.reject(new Error('no header but the last is kept'));
   }
 
-  submit<T extends TransactionType>(type: T, payload: Payloads[T]): Promise<Submission> {
-    return this.submitAs(this.actor, type, payload);
+  submit<T extends TransactionType>(type: T, payload: Payloads[T], options?: SubmitOptions): Promise<Submission> {
+    return this.submitAs(this.actor, type, payload, options);
   }
 
-  submitAs<T extends TransactionType>(actor: string, type: T, payload: Payloads[T]): Promise<Submission> {
+  submitAs<T extends TransactionType>(actor: string, type: T, payload: Payloads[T], { operationId = randomUUID() }: SubmitOptions = {}): Promise<Submission> {
     if (this.away) return Promise.reject(this.away);
-    const operationId = randomUUID();
     const raw = this.ledger.sign(actor, type, payload, { operationId });
     const finalised = new Promise<FinalisedResult>((resolve) => {
       if (this.#pending.push({ raw, resolve }) === 1) setImmediate(() => this.commit());

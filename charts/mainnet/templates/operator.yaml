@@ -72,3 +72,11 @@ spec:
   unhealthyPodEvictionPolicy: AlwaysAllow
   selector:
     matchLabels: {{- include "mainnet.selector" $component | nindent 6 }}
+---
+# What the operator is about to do, or has done without a receipt so far. Helm gives it no data, so an upgrade leaves it as it is.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: enc-operator-journal
+  namespace: {{ .Release.Namespace }}
+  labels: {{- include "mainnet.labels" . | nindent 4 }}

@@ -98,7 +98,7 @@ spec:
   policyName: {{ $name }}-operator-nodes
   validationActions: [Deny]
 ---
-# Leader election.
+# Leader election, and what one leader leaves to the next.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
@@ -113,6 +113,10 @@ rules:
     resources: [leases]
     resourceNames: [enc-operator]
     verbs: [get, watch, update]
+  - apiGroups: ['']
+    resources: [configmaps]
+    resourceNames: [enc-operator-journal]
+    verbs: [get, patch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

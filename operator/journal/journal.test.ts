@@ -1,0 +1,202 @@
+// What the operator has done has one receipt, and what it has not done has none: wherever it dies, and whoever does not answer.
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { ChainError, type ChainErrorCode } from '../../chain/client/chainError.js';
+import { KubeError } from '../../kube/kubeError.js';
+import { silentLogger } from '../testing/silentLogger.js';
+import type { Report } from './deed.js';
+import { Journal, type Doable, type JournalSources } from './journal.js';
+import { JournalStore } from './journalStore.js';
+
+beforeEach(() => void vi.useFakeTimers());
+afterEach(() => void vi.useRealTimers());
+
+const minutes = (count: number) => vi.advanceTimersByTimeAsync(count * 60_000);
+const never = () => new Promise<never>(() => undefined);
+
+/** A cluster and a chain, which outlast the leaders. */
+function world() {
+  const state = { data: {} as Record<string, string>, cut: new Set<string>(), receipts: [] as (Report & { operationId: string })[], writes: 0 };
+  const outside = {
+    write: (data: Record<string, string | null>): void => {
+      state.writes += 1;
+      state.data = Object.fromEntries(Object.entries({ ...state.data, ...data }).filter((entry): entry is [string, string] => entry[1] !== null));
+    },
+    cut: (name: string): void => void state.cut.add(name),
+    look: (name: string) => ({ items: [{ metadata: { name, uid: name, labels: state.cut.has(name) ? { cut: 'true' } : {} } }] }),
+    send: (report: Report, operationId: string) => ({ transactionId: `r${state.receipts.push({ ...report, operationId })}` }),
+  };
+
+  /** It is dead once it has sent so many requests; the last one has its effect, but no answer. */
+  function leader({ requests = Infinity, secret = 'key' } = {}) {
+    let left = requests;
+    const ask = async <T>(request: () => T): Promise<T> => {
+      if (left-- <= 0) return never();
+      const answer = request();
+      return left <= 0 ? never() : answer;
+    };
+    const api = {
+      get: (_path: string, query?: { fieldSelector: string }) => ask(() => (query ? outside.look(query.fieldSelector.split('=')[1]!) : { data: state.data })),
+      patch: (_path: string, _type: string, { data }: { data: Record<string, string | null> }) => ask(() => outside.write(data)),
+    } as ConstructorParameters<typeof JournalStore>[0];
+    const bundles = (name: string) => state.receipts.filter(({ object }) => object.name === name).map((predicate) => ({ envelope: { payload: Buffer.from(JSON.stringify({ predicate })).toString('base64') } }));
+    const logger = silentLogger();
+    const journal = new Journal({
+      api,
+      logger,
+      store: new JournalStore(api, logger, { namespace: 'enc-system', secret }),
+      client: { receiptsFor: ({ name }: { name: string }) => ask(() => bundles(name)) },
+      chain: { send: (_type: string, report: Report, { operationId }: { operationId: string }) => ask(() => outside.send(report, operationId)) },
+    } as unknown as JournalSources);
+    const cutting = (name: string): Doable => ({
+      object: { kind: 'Pod', namespace: 'payments', name, uid: name },
+      reason: 'a policy',
+      action: `cut ${name}`,
+      trace: { kind: 'Pod', namespace: 'payments', name, uid: name, has: { metadata: { labels: { cut: 'true' } } } },
+      do: () => ask(() => outside.cut(name)).then(() => true),
+    });
+    return { journal, cutting, codes: () => logger.lines.filter(({ level }) => level === 'warn').map(({ code }) => code) };
+  }
+  return { state, outside, leader, told: () => state.receipts.flatMap(({ actions }) => actions) };
+}
+
+describe('a leader that dies', () => {
+  const counts = [0, 1, 2, 3, 4, 5, 6];
+
+  it.each(counts.flatMap((first) => counts.map((second) => [first, second] as const)))('after %i requests, and the next after %i: each deed that was done is told once', async (first, second) => {
+    const { state, leader, told } = world();
+    const { journal, cutting } = leader({ requests: first });
+    void journal.carryOut([cutting('a'), cutting('b')]);
+    await minutes(1);
+    void leader({ requests: second }).journal.resume();
+    await minutes(1);
+    await leader().journal.resume();
+    await minutes(1);
+    expect([...state.cut]).toEqual(['a', 'b'].slice(0, Math.max(0, first - 1)));
+    expect(told()).toEqual([...state.cut].map((name) => `cut ${name}`));
+    expect(state.data).toEqual({});
+  });
+
+  it('has its deed told as one that was found done, though the next leader undoes it at once', async () => {
+    const { state, leader } = world();
+    const { journal, cutting } = leader({ requests: 2 });
+    void journal.carryOut([cutting('a')]);
+    await minutes(1);
+    await leader().journal.resume();
+    state.cut.clear();
+    await minutes(1);
+    expect(state.receipts).toMatchObject([{ object: { name: 'a' }, reason: 'a policy (found done afterwards)', actions: ['cut a'] }]);
+  });
+
+  it('while no validator answers leaves the report, whatever became of the object since', async () => {
+    const { state, outside, leader } = world();
+    const away = vi.spyOn(outside, 'send').mockImplementation(() => {
+      throw new ChainError('Unreachable', 'no');
+    });
+    const { journal, cutting } = leader();
+    await expect((await journal.carryOut([cutting('a')])).receipt).rejects.toThrow('no');
+    await journal.stop();
+    state.cut.clear();
+    away.mockRestore();
+    await leader().journal.resume();
+    await minutes(1);
+    expect(state.receipts).toMatchObject([{ reason: 'a policy', actions: ['cut a'] }]);
+  });
+});
+
+it.each<[ChainErrorCode, string, number]>([
+  ['Unreachable', '', 3],
+  ['Expired', '', 3],
+  ['Refused', 'MempoolFull', 3],
+  ['Timeout', '', 1],
+  ['Refused', 'BadPayload', 1],
+])('after %s %s twice, a report is sent %i times', async (code, refusal, times) => {
+  const { state, outside, leader } = world();
+  const fail = () => {
+    throw new ChainError(code, 'no', { refusal: { code: refusal, message: '' } });
+  };
+  const send = vi.spyOn(outside, 'send').mockImplementationOnce(fail).mockImplementationOnce(fail);
+  const { journal, cutting } = leader();
+  await expect((await journal.carryOut([cutting('a')])).receipt).rejects.toThrow('no');
+  await minutes(1);
+  expect(send).toHaveBeenCalledTimes(times);
+  expect(new Set(send.mock.calls.map(([, operationId]) => operationId)).size).toBe(1);
+  expect(state.data).toEqual({});
+});
+
+describe('a deed that fails', () => {
+  const silence = () => Promise.reject(new KubeError('Unreachable', 0, 'no answer'));
+
+  it('keeps no other from being done, and is not in their receipt', async () => {
+    const { state, leader, told } = world();
+    const { journal, cutting } = leader();
+    const refused = { ...cutting('a'), do: () => Promise.reject(new KubeError('Forbidden', 403, 'quota')) };
+    const { faults, receipt } = await journal.carryOut([refused, { ...cutting('gone'), do: () => Promise.resolve(false) }, cutting('b')]);
+    expect([[...faults.keys()], await receipt]).toEqual([[refused], { transactionId: 'r1' }]);
+    state.cut.add('a');
+    await minutes(1);
+    expect([told(), state.data]).toEqual([['cut b'], {}]);
+  });
+
+  it.each([true, false])('without an answer is told if it was done (%s)', async (wasDone) => {
+    const { state, leader, told } = world();
+    const { journal, cutting } = leader();
+    if (wasDone) state.cut.add('a');
+    expect((await journal.carryOut([{ ...cutting('a'), do: silence }])).receipt).toBeUndefined();
+    await minutes(1);
+    expect([told(), state.data]).toEqual([wasDone ? ['cut a'] : [], {}]);
+  });
+
+  it('without an answer, and is tried until it succeeds, is told once', async () => {
+    const { state, leader, told } = world();
+    const { journal, cutting } = leader();
+    for (let attempt = 0; attempt < 3; attempt++) await journal.carryOut([{ ...cutting('a'), do: silence }]);
+    await journal.carryOut([cutting('a')]);
+    await minutes(1);
+    expect([told(), state.data]).toEqual([['cut a'], {}]);
+  });
+});
+
+describe('the ConfigMap', () => {
+  it('is written once for deeds that begin together, and once when they are over', async () => {
+    const { state, leader, told } = world();
+    const { journal, cutting } = leader();
+    await Promise.all(Array.from({ length: 48 }, (_, index) => journal.carryOut([cutting(`p${index}`)])));
+    await minutes(1);
+    expect([told().length, state.writes]).toEqual([48, 2]);
+  });
+
+  it('keeps nothing from being done where it cannot be written', async () => {
+    const { outside, leader, told } = world();
+    vi.spyOn(outside, 'write').mockImplementation(() => {
+      throw new KubeError('NotFound', 404, 'there is none');
+    });
+    const { journal, cutting, codes } = leader();
+    for (const name of ['a', 'b']) await (await journal.carryOut([cutting(name)])).receipt;
+    expect([told(), codes()]).toEqual([['cut a', 'cut b'], ['JournalNotWritten']]);
+  });
+
+  it('stays below what Kubernetes takes, and what does not fit is told all the same', async () => {
+    const { state, outside, leader, told } = world();
+    const away = vi.spyOn(outside, 'send').mockImplementation(() => {
+      throw new ChainError('Unreachable', 'no');
+    });
+    const { journal, cutting, codes } = leader();
+    for (let index = 0; index < 600; index++) await journal.carryOut([{ ...cutting(`p${index}`), reason: 'x'.repeat(1_000) }]);
+    expect([JSON.stringify(state.data).length < 600 * 1024, codes()]).toEqual([true, ['JournalFull']]);
+    away.mockRestore();
+    await minutes(1);
+    expect([told().length, state.data]).toEqual([600, {}]);
+  });
+
+  it('gets nobody a receipt who can only write it', async () => {
+    const { state, leader, told } = world();
+    const { journal, cutting } = leader({ requests: 2, secret: 'guessed' });
+    void journal.carryOut([cutting('a')]);
+    await minutes(1);
+    state.data['junk'] = '{';
+    const next = leader();
+    await next.journal.resume();
+    await minutes(1);
+    expect([told(), state.data, next.codes()]).toEqual([[], {}, ['JournalEntryForeign', 'JournalEntryForeign']]);
+  });
+});
