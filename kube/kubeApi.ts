@@ -3,6 +3,7 @@
 import type { ClientRequest, IncomingMessage, RequestOptions } from 'node:http';
 import https from 'node:https';
 import { readBody } from '../api/readBody.js';
+import { settlesWithin } from '../api/settlesWithin.js';
 import { KubeError } from './kubeError.js';
 
 export type Query = Readonly<Record<string, string | number | boolean | undefined>>;
@@ -99,18 +100,6 @@ export async function eachLine(chunks: AsyncIterable<string>, onLine: (line: str
 
 /** Texts of the Warning headers of an answer (RFC 7234, 5.5). */
 export const warningsIn = (header: string | undefined): string[] => [...(header ?? '').matchAll(/299 \S+ "((?:[^"\\]|\\.)*)"/g)].map(([, text]) => text!.replace(/\\(.)/g, '$1'));
-
-/** Leaves no timer behind that would wake the program for nothing. */
-function settlesWithin(work: Promise<unknown>, ms: number): Promise<boolean> {
-  return new Promise((resolve) => {
-    const timer = setTimeout(resolve, ms, false).unref();
-    const settled = (): void => {
-      clearTimeout(timer);
-      resolve(true);
-    };
-    work.then(settled, settled);
-  });
-}
 
 const closed = () => new KubeError('Closed', 0, 'the connection to the API server was closed here');
 

@@ -3,6 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import os from 'node:os';
 import { createHealthServer } from '../api/healthServer.js';
+import { journalSignatures } from '../chain/client/journalSignatures.js';
 import { createChainClient } from '../chain/client/chainClient.js';
 import { LONG_RUNNING } from '../chain/client/timing.js';
 import { readConfig, type OperatorConfig } from './config.js';
@@ -47,7 +48,7 @@ async function run(config: OperatorConfig): Promise<number> {
     undefined,
     new HolderWatch(),
   );
-  const journal = { namespace: config.leaseNamespace, secret: config.key.privateKey };
+  const journal = { namespace: config.leaseNamespace, signatures: journalSignatures(client, config.key) };
   const leadership = new Leadership(election, { api, connect: () => kubeApiFor(config.kubeconfig), client, genesis: config.genesis, logger, metrics, identity, journal, nodeAccounts: config.nodeAccounts, dns: config.dns });
   let reached = false;
   const health = createHealthServer({ notReady: () => (reached ? leadership.notReady() : 'the chain is not reached yet'), metrics: () => metrics.registry.metrics() }, SILENT_CONNECTION_MS);

@@ -6,7 +6,9 @@ import type { BisoPolicy, EncCluster, TrafficRule, Workload } from '../../api/in
 import { RUNTIME_LABELS } from '../../api/labels.js';
 import { sample } from '../../api/testing/samples.js';
 import { createNodeKey } from '../../chain/client/keyFile.js';
+import { journalSignatures } from '../../chain/client/journalSignatures.js';
 import { TestChain } from '../../chain/ledger/testing/testChain.js';
+import { keyOf } from '../../chain/ledger/testing/testGenesis.js';
 import { stateKeys, type Payloads, type WorkloadRecord } from '../../chain/types.js';
 import { startControlPlane, type ControlPlane } from '../../e2e/cluster/controlPlane.js';
 import { kubectlFor } from '../../e2e/stack/kubectl.js';
@@ -124,7 +126,7 @@ async function lead(): Promise<void> {
   own = kubeApiFromFile(ownKubeconfig());
   const [logger, metrics] = [silentLogger(), createMetrics()];
   informers = createInformers(own, logger, metrics);
-  operator = new Operator({ api: own, client, genesis: ledger.genesis, logger, metrics, informers, books: new PodBooks(client, logger), identity: 'test', journal: { namespace: 'enc-system', secret: 'key' } });
+  operator = new Operator({ api: own, client, genesis: ledger.genesis, logger, metrics, informers, books: new PodBooks(client, logger), identity: 'test', journal: { namespace: 'enc-system', signatures: journalSignatures(client, keyOf('operator')) } });
   await operator.start();
 }
 

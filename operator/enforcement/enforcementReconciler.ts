@@ -215,12 +215,12 @@ export class EnforcementReconciler implements Reconciler {
 
   /** There is nothing to do when the pod is gone. */
   #deedOf(pod: Pod, step: Action): Pick<Doable, 'action' | 'trace' | 'do'> {
-    const { name, namespace, uid, resourceVersion } = pod.metadata;
-    const on = { kind: 'Pod', namespace, name, uid, unlessAt: resourceVersion } as const;
+    const { name, namespace, uid, deletionTimestamp } = pod.metadata;
+    const on = { kind: 'Pod', namespace, name, uid } as const;
     const labelling = (labels: object, more: object = {}) => ({ trace: { ...on, has: { metadata: { labels } } }, do: () => this.#patch(pod, { labels, ...more }) });
     const removing = (why: string | undefined, options?: object) => ({
       action: `removed pod ${name} from ${pod.spec.nodeName}${why === undefined ? '' : `, for ${why}`}`,
-      trace: { ...on, has: 'gone' } as const,
+      trace: { ...on, wasDue: deletionTimestamp, has: 'gone' } as const,
       do: () => this.#delete(pod, options),
     });
     switch (step.do) {

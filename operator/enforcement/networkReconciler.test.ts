@@ -82,6 +82,18 @@ it('stays until the label is seen, and as long as it is there', async () => {
   expect(cuts()).toEqual([]);
 });
 
+it('is made again for the next pod, though the watch has not told yet that it was removed', async () => {
+  const { reconciler, label, policies, watched, cuts } = start();
+  label(false);
+  await reconciler.cutOff('payments');
+  vi.advanceTimersByTime(10_000);
+  watched.policies = new Map(policies);
+  await reconciler.reconcile('payments');
+  expect(cuts()).toEqual([]);
+  await reconciler.cutOff('payments');
+  expect(cuts()).toHaveLength(1);
+});
+
 it('comes back with a receipt when somebody deletes it', async () => {
   const { reconciler, label, policies, cuts } = start();
   label(true);

@@ -160,6 +160,8 @@ export class NetworkReconciler implements Reconciler {
   readonly #applied = boundedCache<{ content: object; version: string | undefined }>(REMEMBERED);
   /** Namespaces in which a pod is about to be labelled, so that their cut stays until then; ms since the epoch. */
   readonly #cutting = new Map<string, number>();
+  /** By namespace, the removal of its cut, of which the watch may not have told yet. */
+  readonly #uncutting = boundedCache<Promise<unknown>>(REMEMBERED, { ttl: LABELLED_WITHIN_MS });
   /** By namespace, how often its cut was put right since the first time in a minute. */
   readonly #reopened = boundedCache<number>(REMEMBERED, { ttl: 60_000, noUpdateTTL: true });
   #book: QuestionBook | undefined;
@@ -174,7 +176,7 @@ export class NetworkReconciler implements Reconciler {
     const changes = unwanted.map((policy) => this.#removal(policy));
     // Each by itself: whoever keeps one from being made or removed, as by a quota, keeps no other.
     for (const policy of wanted.policies) {
-      const change = this.#changeTo(policy);
+      const change = this.#changeTo(policy, this.#live(policy));
       if (change) changes.push(change);
       else await this.#keep(policy).catch((error: unknown) => faults.set(policy.metadata.name, error));
     }
@@ -203,8 +205,10 @@ export class NetworkReconciler implements Reconciler {
   async cutOff(namespace: string): Promise<void> {
     this.#cutting.set(namespace, this.sources.now() + LABELLED_WITHIN_MS);
     const policy = cutPolicy(namespace);
+    const removal = this.#uncutting.get(namespace);
+    await removal;
     // The pod's receipt tells of it.
-    await (this.#changeTo(policy)?.do() ?? this.#keep(policy));
+    await (this.#changeTo(policy, removal ? undefined : this.#live(policy))?.do() ?? this.#keep(policy));
   }
 
   isKeptOpen(namespace: string): boolean {
@@ -294,19 +298,29 @@ export class NetworkReconciler implements Reconciler {
   }
 
   #removal(policy: NetworkPolicy): Change {
-    return changeOf('Removed', policy, { uid: policy.metadata.uid, has: 'gone' }, async () => !this.#isCutting(policy) && this.#remove(policy).then(() => true));
+    const { name, namespace = '', uid } = policy.metadata;
+    return changeOf('Removed', policy, { uid, has: 'gone' }, async () => {
+      if (this.#isCutting(policy)) return false;
+      const removal = this.#remove(policy);
+      if (name === CUT_POLICY) this.#uncutting.set(namespace, Promise.allSettled([removal]));
+      await removal;
+      return true;
+    });
+  }
+
+  #live(policy: NetworkPolicy): NetworkPolicy | undefined {
+    return this.sources.networkPolicies.get(keyOf(policy));
   }
 
   /** Undefined where it is as wanted. */
-  #changeTo(policy: NetworkPolicy): Change | undefined {
+  #changeTo(policy: NetworkPolicy, live: NetworkPolicy | undefined): Change | undefined {
     const key = keyOf(policy);
-    const live = this.sources.networkPolicies.get(key);
     const content = contentOf(policy);
     if (live && isDeepStrictEqual(contentOf(live), content)) return undefined;
     const before = this.#applied.get(key);
     const isMend = before !== undefined && isDeepStrictEqual(before.content, content);
     const has = { metadata: { annotations: { [LIGHTS_ANNOTATION]: content.lights ?? null } }, spec: mergePatch(live?.spec ?? {}, policy.spec) };
-    return changeOf(isMend ? 'Mended' : live ? 'Changed' : 'Made', policy, { unlessAt: before?.version, has }, async () => {
+    return changeOf(isMend ? 'Mended' : live ? 'Changed' : 'Made', policy, { unlessAt: [before?.version, live?.metadata.resourceVersion].filter((version) => version !== undefined), has }, async () => {
       const { resourceVersion: version } = (await this.#takeAway(await this.#made(policy, live), policy)).metadata;
       // Nothing was to be put right: the watch has yet to tell of what was written last.
       const isSame = this.#applied.get(key)?.version === version;
@@ -319,7 +333,7 @@ export class NetworkReconciler implements Reconciler {
 
   /** Of one that is as wanted: who was told of the flows changes nothing about them. */
   async #keep(policy: NetworkPolicy): Promise<void> {
-    const live = this.sources.networkPolicies.get(keyOf(policy))!;
+    const live = this.#live(policy)!;
     const { metadata } = noticesOf(live) === noticesOf(policy) ? live : await this.#made(policy, live);
     this.#applied.set(keyOf(policy), { content: contentOf(policy), version: metadata.resourceVersion });
   }

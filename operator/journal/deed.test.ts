@@ -14,14 +14,15 @@ it.each<[string, Partial<Trace>, KubeObject | undefined, boolean]>([
   ['a label that is still there', { has: labelled(null) }, live({ labels: { cut: 'true' } }), false],
   ['a label of another object of that name', { has: labelled(null) }, live({ uid: 'other' }), false],
   ['a label of what is gone', { has: labelled(null) }, undefined, false],
-  ['what has not changed since', { has: labelled(null), unlessAt: '2' }, live(), false],
+  ['what has not changed since', { has: labelled(null), unlessAt: ['1', '2'] }, live(), false],
   ['a list with defaults', { has: { ports: [{ port: 80 }] } }, live({}, { ports: [{ port: 80, protocol: 'TCP' }] }), true],
   ['a list with one more', { has: { ports: [{ port: 80 }] } }, live({}, { ports: [{ port: 80 }, { port: 81 }] }), false],
   ['an empty list, left out', { has: { ports: [] } }, live({}, { ports: null }), true],
   ['what is gone', { has: 'gone' }, undefined, true],
   ['what is gone, and another has its name', { has: 'gone' }, live({ uid: 'other' }), true],
   ['what is being removed', { has: 'gone' }, live({ deletionTimestamp: 't' }), true],
-  ['what lingered before and still does', { has: 'gone', unlessAt: '2' }, live({ deletionTimestamp: 't' }), false],
+  ['what lingered before and still does', { has: 'gone', wasDue: 't' }, live({ deletionTimestamp: 't' }), false],
+  ['what lingered and goes sooner now', { has: 'gone', wasDue: 't' }, live({ deletionTimestamp: 's' }), true],
   ['what is still there', { has: 'gone' }, live(), false],
 ])('%s', (_what, trace, object, left) => {
   expect(isLeft({ kind: 'Pod', name: 'p', uid: 'u', has: {}, ...trace }, object)).toBe(left);

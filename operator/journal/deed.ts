@@ -12,8 +12,10 @@ export interface Trace {
   name: string;
   /** Absent where the deed may make the object. */
   uid?: string | undefined;
-  /** While the object is at this resourceVersion, the deed has changed nothing. */
-  unlessAt?: string | undefined;
+  /** While the object is at one of these resourceVersions, the deed has changed nothing. */
+  unlessAt?: string[];
+  /** The deletionTimestamp that it had before, of one whose removal is hastened. */
+  wasDue?: string | undefined;
   /** What it has afterwards, with null for what it has not. */
   has: object | 'gone';
 }
@@ -42,14 +44,15 @@ function holds(live: unknown, wanted: unknown): boolean {
 }
 
 /** `live`: the object of that name, as the API server has it now. */
-export function isLeft({ uid, unlessAt, has }: Trace, live: KubeObject | undefined): boolean {
+export function isLeft({ uid, unlessAt = [], wasDue, has }: Trace, live: KubeObject | undefined): boolean {
   if (!live || (uid !== undefined && live.metadata.uid !== uid)) return has === 'gone';
-  if (unlessAt !== undefined && live.metadata.resourceVersion === unlessAt) return false;
-  return has === 'gone' ? live.metadata.deletionTimestamp !== undefined : holds(live, has);
+  if (unlessAt.includes(live.metadata.resourceVersion ?? '')) return false;
+  return has === 'gone' ? live.metadata.deletionTimestamp !== wasDue : holds(live, has);
 }
 
-/** With no more than a receipt takes of it. */
-export const asKept = ({ object, reason, action, trace }: Deed): Deed => ({ object, reason: cutText(reason, REASON_BYTES), action: cutText(action, ACTION_BYTES), trace });
+/** No more than a receipt takes of them. */
+export const asKept = (deeds: readonly Deed[]): Deed[] =>
+  deeds.slice(0, MOST_ACTIONS).map(({ object, reason, action, trace }) => ({ object, reason: cutText(reason, REASON_BYTES), action: cutText(action, ACTION_BYTES), trace }));
 
 /** One receipt for the deeds of a pass, at least one; it is about the object of the first. `isFound`: nobody saw them succeed, only their traces. */
 export function reportOf(deeds: readonly Deed[], isFound = false): Report {
@@ -60,6 +63,6 @@ export function reportOf(deeds: readonly Deed[], isFound = false): Report {
     generation: 0,
     outcome: 'applied',
     reason: cutText(reason, REASON_BYTES - ending.length) + ending,
-    actions: deeds.slice(0, MOST_ACTIONS).map(({ action }) => cutText(action, ACTION_BYTES)),
+    actions: asKept(deeds).map(({ action }) => action),
   };
 }

@@ -1,6 +1,9 @@
 // What the operator has done has one receipt, and what it has not done has none: wherever it dies, and whoever does not answer.
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { ChainError, type ChainErrorCode } from '../../chain/client/chainError.js';
+import { journalSignatures } from '../../chain/client/journalSignatures.js';
+import type { ChainClient } from '../../chain/client/types.js';
+import { generateEd25519 } from '../../crypto/ed25519.js';
 import { KubeError } from '../../kube/kubeError.js';
 import { silentLogger } from '../testing/silentLogger.js';
 import type { Report } from './deed.js';
@@ -16,8 +19,10 @@ const never = () => new Promise<never>(() => undefined);
 /** A cluster and a chain, which outlast the leaders. */
 function world() {
   const state = { data: {} as Record<string, string>, cut: new Set<string>(), receipts: [] as (Report & { operationId: string })[], writes: 0 };
+  const roles = new Map<string, string[]>();
+  const ledger = { chainId: 'test', getState: (key: string) => Promise.resolve({ value: roles.has(key) ? { roles: roles.get(key) } : undefined }) } as Pick<ChainClient, 'chainId' | 'getState'>;
   const outside = {
-    write: (data: Record<string, string | null>): void => {
+    write: (data: Record<string, string | null>): Promise<never> | void => {
       state.writes += 1;
       state.data = Object.fromEntries(Object.entries({ ...state.data, ...data }).filter((entry): entry is [string, string] => entry[1] !== null));
     },
@@ -26,8 +31,10 @@ function world() {
     send: (report: Report, operationId: string) => ({ transactionId: `r${state.receipts.push({ ...report, operationId })}` }),
   };
 
-  /** It is dead once it has sent so many requests; the last one has its effect, but no answer. */
-  function leader({ requests = Infinity, secret = 'key' } = {}) {
+  /** Each has its own key. It is dead once it has sent so many requests; the last one has its effect, but no answer. */
+  function leader({ requests = Infinity, role = 'operator' } = {}) {
+    const key = generateEd25519();
+    roles.set(`account/${key.publicKey}`, [role]);
     let left = requests;
     const ask = async <T>(request: () => T): Promise<T> => {
       if (left-- <= 0) return never();
@@ -43,7 +50,7 @@ function world() {
     const journal = new Journal({
       api,
       logger,
-      store: new JournalStore(api, logger, { namespace: 'enc-system', secret }),
+      store: new JournalStore(api, logger, { namespace: 'enc-system', signatures: journalSignatures(ledger, key) }),
       client: { receiptsFor: ({ name }: { name: string }) => ask(() => bundles(name)) },
       chain: { send: (_type: string, report: Report, { operationId }: { operationId: string }) => ask(() => outside.send(report, operationId)) },
     } as unknown as JournalSources);
@@ -85,6 +92,23 @@ describe('a leader that dies', () => {
     state.cut.clear();
     await minutes(1);
     expect(state.receipts).toMatchObject([{ object: { name: 'a' }, reason: 'a policy (found done afterwards)', actions: ['cut a'] }]);
+  });
+
+  it('before its deed gets no receipt by the next one’s, though that one reads the journal late', async () => {
+    const { outside, leader, told } = world();
+    const first = leader({ requests: 1 });
+    void first.journal.carryOut([first.cutting('a')]);
+    await minutes(1);
+    vi.spyOn(outside, 'look').mockImplementationOnce(() => {
+      throw new KubeError('TooManyRequests', 429, 'busy');
+    });
+    const { journal, cutting } = leader();
+    await journal.resume();
+    await journal.carryOut([cutting('a')]);
+    await minutes(1);
+    await leader().journal.resume();
+    await minutes(1);
+    expect(told()).toEqual(['cut a']);
   });
 
   it('while no validator answers leaves the report, whatever became of the object since', async () => {
@@ -175,7 +199,18 @@ describe('the ConfigMap', () => {
     expect([told(), codes()]).toEqual([['cut a', 'cut b'], ['JournalNotWritten']]);
   });
 
-  it('stays below what Kubernetes takes, and what does not fit is told all the same', async () => {
+  it('keeps nothing waiting for long where it does not answer', async () => {
+    const { outside, leader, told } = world();
+    vi.spyOn(outside, 'write').mockImplementation(never);
+    const { journal, cutting } = leader();
+    void journal.carryOut([cutting('a')]);
+    const resumed = vi.fn();
+    void journal.resume().then(resumed);
+    await vi.advanceTimersByTimeAsync(2_000);
+    expect([told(), resumed.mock.calls.length]).toEqual([['cut a'], 1]);
+  });
+
+  it('stays below what Kubernetes takes, and what does not fit is told by who leads no more', async () => {
     const { state, outside, leader, told } = world();
     const away = vi.spyOn(outside, 'send').mockImplementation(() => {
       throw new ChainError('Unreachable', 'no');
@@ -183,20 +218,26 @@ describe('the ConfigMap', () => {
     const { journal, cutting, codes } = leader();
     for (let index = 0; index < 600; index++) await journal.carryOut([{ ...cutting(`p${index}`), reason: 'x'.repeat(1_000) }]);
     expect([JSON.stringify(state.data).length < 600 * 1024, codes()]).toEqual([true, ['JournalFull']]);
+    await journal.stop();
+    await minutes(1);
     away.mockRestore();
+    await leader().journal.resume();
     await minutes(1);
     expect([told().length, state.data]).toEqual([600, {}]);
   });
 
   it('gets nobody a receipt who can only write it', async () => {
     const { state, leader, told } = world();
-    const { journal, cutting } = leader({ requests: 2, secret: 'guessed' });
+    const { journal, cutting } = leader({ requests: 2, role: 'webhook' });
     void journal.carryOut([cutting('a')]);
     await minutes(1);
-    state.data['junk'] = '{';
+    const operator = leader({ requests: 2 });
+    void operator.journal.carryOut([operator.cutting('b')]);
+    await minutes(1);
+    state.data = { ...Object.fromEntries(Object.entries(state.data).map(([key, text]) => [key, text.replace('cut b', 'cut c')])), junk: '{' };
     const next = leader();
     await next.journal.resume();
     await minutes(1);
-    expect([told(), state.data, next.codes()]).toEqual([[], {}, ['JournalEntryForeign', 'JournalEntryForeign']]);
+    expect([told(), state.data, next.codes()]).toEqual([[], {}, Array(3).fill('JournalEntryForeign')]);
   });
 });

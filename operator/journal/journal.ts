@@ -1,12 +1,14 @@
 // What the operator does to the cluster gets its receipt, whenever it dies: each deed is written down before it is done, and struck out when validators have its report (docs/adr/0028).
 import { randomUUID } from 'node:crypto';
+import { boundedCache } from '../../api/boundedCache.js';
 import { Gate } from '../../api/gate.js';
+import { settlesWithin } from '../../api/settlesWithin.js';
 import { ChainError } from '../../chain/client/chainError.js';
 import { PASSING } from '../../chain/client/submitter.js';
 import type { ChainClient, FinalisedResult } from '../../chain/client/types.js';
 import { describeError } from '../../kube/describeError.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
-import { KubeError } from '../../kube/kubeError.js';
+import { isDeclined } from '../../kube/kubeError.js';
 import { RESOURCES, within, type KubeObject } from '../../kube/kubeObject.js';
 import type { Statement } from '../../receipts/types.js';
 import type { ChainWriter } from '../ledger/chainWriter.js';
@@ -41,11 +43,13 @@ type Entry = { deeds: Deed[] } | { report: Report };
 
 const AGAIN_MS = 10_000;
 const AT_ONCE = 16;
+/** Neither enforcement nor a new leader waits longer for the journal: whoever makes it slow keeps nothing from being done. */
+const WAIT_MS = 2_000;
+/** Longer than between two readings of the journal. */
+const REMEMBERED_MS = 10 * 60_000;
 /** Of an object's receipts, the latest: among them is the one that a former leader had no time to strike out. */
 const LOOKED_BACK = 32;
 
-/** Any other answer, or none, leaves open whether the API server did it. */
-const isDeclined = (error: unknown): boolean => error instanceof KubeError && error.status >= 400 && error.status < 500;
 /** After a timeout it will come into a block, and what is refused for good is refused again. */
 const isSettled = (error: unknown): boolean => error instanceof ChainError && (error.code === 'Timeout' || (error.code === 'Refused' && !PASSING.has(error.details.refusal?.code ?? '')));
 const sameness = ({ object, action }: Deed): string => JSON.stringify([object, action]);
@@ -55,8 +59,10 @@ export class Journal {
   readonly #busy = new Set<string>();
   /** The others. */
   readonly #owed = new Map<string, Entry>();
-  /** Keys of those with one deed that got no clear answer: the pass is tried again, and its deed takes that one's place. */
-  readonly #unsure = new Map<string, string>();
+  /** Those of them with a report that the next leader will not find. */
+  readonly #unstored = new Set<string>();
+  /** By deed, the entry that answers for it: one that is tried again leaves the same trace as the try before. */
+  readonly #latest = boundedCache<string>(10_000, { ttl: REMEMBERED_MS });
   readonly #rounds = new Gate(1);
   #again: NodeJS.Timeout | undefined;
   #stopped = false;
@@ -69,8 +75,8 @@ export class Journal {
     if (deeds.length === 0) return outcome;
     const id = randomUUID();
     this.#busy.add(id);
-    await this.sources.store?.put(id, { deeds: deeds.map(asKept) } satisfies Entry);
-    for (const deed of deeds) await this.#try(deed, outcome);
+    await settlesWithin(this.#put(id, { deeds: asKept(deeds) }), WAIT_MS);
+    for (const deed of deeds) await this.#try(id, deed, outcome);
     if (outcome.done.length === 0) this.#strike(id);
     else outcome.receipt = this.#tell(id, reportOf(outcome.done));
     // The caller may fail before it waits for that.
@@ -84,40 +90,40 @@ export class Journal {
    */
   async resume(): Promise<void> {
     const looking = this.#rounds.through(async () => {
+      if (this.#stopped) return;
       await this.#adopt().catch((error: unknown) => this.#failed(error));
       await this.#each((id, entry) => ('deeds' in entry ? this.#look(id, entry.deeds) : undefined));
     });
     void this.#rounds.through(() => this.#each((id, entry) => ('report' in entry ? this.#tellOnce(id, entry.report) : undefined)));
-    await looking;
+    await settlesWithin(looking, WAIT_MS);
   }
 
-  /** What is owed is the next leader's. */
+  /** What is owed is the next leader's, but for reports that it will not find: these are sent as before. */
   async stop(): Promise<void> {
     this.#stopped = true;
-    clearTimeout(this.#again);
     await this.sources.store?.flush();
   }
 
-  async #try<D extends Doable>(deed: D, { done, faults }: Outcome<D>): Promise<void> {
+  async #try<D extends Doable>(id: string, deed: D, { done, faults }: Outcome<D>): Promise<void> {
+    const same = sameness(deed);
+    const before = this.#latest.get(same);
+    this.#latest.set(same, id);
     try {
-      if (!(await deed.do())) return;
-      this.#supersede(deed);
-      done.push(deed);
+      if (await deed.do()) return void done.push(deed);
     } catch (error) {
       faults.set(deed, error);
-      if (isDeclined(error)) return;
-      this.#supersede(deed);
-      const id = randomUUID();
-      this.#unsure.set(sameness(deed), id);
-      this.#owe(id, { deeds: [asKept(deed)] });
-      this.#later();
+      if (!isDeclined(error)) return this.#doubt(deed);
     }
+    if (before === undefined) this.#latest.delete(same);
+    else this.#latest.set(same, before);
   }
 
-  #supersede(deed: Deed): void {
-    const id = this.#unsure.get(sameness(deed));
-    if (id !== undefined) this.#strike(id);
-    this.#unsure.delete(sameness(deed));
+  /** The API server may have done it. */
+  #doubt(deed: Deed): void {
+    const id = randomUUID();
+    this.#latest.set(sameness(deed), id);
+    this.#owe(id, { deeds: asKept([deed]) });
+    this.#later();
   }
 
   async #tell(id: string, report: Report): Promise<FinalisedResult> {
@@ -136,15 +142,14 @@ export class Journal {
   }
 
   async #adopt(): Promise<void> {
-    for (const [id, entry] of (await this.sources.store?.read()) ?? []) if (!this.#busy.has(id) && !this.#owed.has(id)) this.#owed.set(id, entry as Entry);
+    const entries = await this.sources.store?.read((id) => this.#busy.has(id) || this.#owed.has(id));
+    for (const [id, entry] of entries ?? []) this.#owed.set(id, entry as Entry);
   }
 
   async #look(id: string, deeds: readonly Deed[]): Promise<void> {
     const done: Deed[] = [];
-    for (const deed of deeds) if (isLeft(deed.trace, await this.#live(deed.trace))) done.push(deed);
-    // Superseded meanwhile.
-    if (!this.#owed.has(id)) return;
-    for (const deed of deeds) if (this.#unsure.get(sameness(deed)) === id) this.#unsure.delete(sameness(deed));
+    const isOurs = (deed: Deed) => (this.#latest.get(sameness(deed)) ?? id) === id;
+    for (const deed of deeds) if (isOurs(deed) && isLeft(deed.trace, await this.#live(deed.trace)) && isOurs(deed)) done.push(deed);
     if (done.length === 0) this.#strike(id);
     else this.#owe(id, { report: reportOf(done, true) });
   }
@@ -165,19 +170,25 @@ export class Journal {
 
   async #each(work: (id: string, entry: Entry) => Promise<void> | undefined): Promise<void> {
     const gate = new Gate(AT_ONCE);
-    const results = await Promise.allSettled([...this.#owed].map(([id, entry]) => gate.through(async () => (this.#stopped ? undefined : work(id, entry)))));
+    const results = await Promise.allSettled([...this.#owed].map(([id, entry]) => gate.through(async () => (this.#stopped && !this.#unstored.has(id) ? undefined : work(id, entry)))));
     const failure = results.find((result) => result.status === 'rejected');
     if (failure) this.#failed(failure.reason);
   }
 
   #owe(id: string, entry: Entry): void {
     this.#owed.set(id, entry);
-    void this.sources.store?.put(id, entry);
+    if ('report' in entry) this.#unstored.add(id);
+    void this.#put(id, entry).then((isStored) => isStored && 'report' in entry && this.#unstored.delete(id));
+  }
+
+  async #put(id: string, entry: Entry): Promise<boolean> {
+    return (await this.sources.store?.put(id, entry)) ?? false;
   }
 
   #strike(id: string): void {
     this.#busy.delete(id);
     this.#owed.delete(id);
+    this.#unstored.delete(id);
     this.sources.store?.remove(id);
   }
 
@@ -188,7 +199,7 @@ export class Journal {
   }
 
   #later(): void {
-    if (this.#stopped) return;
+    if (this.#stopped && this.#unstored.size === 0) return;
     // Not while a round is still under way, which takes long without validators.
     const again = () => void this.#rounds.through(() => Promise.resolve((this.#again = undefined))).then(() => this.resume());
     this.#again ??= setTimeout(again, AGAIN_MS).unref();

@@ -1,24 +1,26 @@
 // The journal's entries in a ConfigMap, where the next leader finds them. Those that come while one is written are written together.
-import { createHmac } from 'node:crypto';
 import { Gate } from '../../api/gate.js';
+import type { JournalSignatures } from '../../chain/client/journalSignatures.js';
 import { describeError } from '../../kube/describeError.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
+import { isDeclined } from '../../kube/kubeError.js';
 import { RESOURCES } from '../../kube/kubeObject.js';
 import type { Logger } from '../runtime/logger.js';
 
-export const JOURNAL_NAME = 'enc-operator-journal';
+const NAME = 'enc-operator-journal';
 
 export interface JournalPlace {
   namespace: string;
-  /** The operators' own: whoever can only write the ConfigMap gets nothing signed by it. */
-  secret: string;
+  /** Whoever can only write the ConfigMap gets no receipt by it. */
+  signatures: JournalSignatures;
 }
 
-/** Half of what a ConfigMap takes: a former leader may have left entries too. */
+/** Half of what a ConfigMap takes: a former leader may still write too. */
 const MOST_BYTES = 512 * 1024;
 /** What is over goes with the next entry that comes, or after so long. */
 const REMOVED_WITHIN_MS = 1_000;
 const WARNED_EVERY_MS = 60_000;
+const OPENED_AT_ONCE = 16;
 
 export class JournalStore {
   /** Not written yet, by key; null for what is to go. */
@@ -29,7 +31,7 @@ export class JournalStore {
   /** A read sees all writes before it. */
   readonly #turn = new Gate(1);
   #removing: NodeJS.Timeout | undefined;
-  #next: Promise<void> | undefined;
+  #next: Promise<boolean> | undefined;
   #warned = -Infinity;
 
   constructor(
@@ -39,18 +41,17 @@ export class JournalStore {
   ) {}
 
   get #path(): string {
-    return RESOURCES.ConfigMap.path(JOURNAL_NAME, this.place.namespace);
+    return RESOURCES.ConfigMap.path(NAME, this.place.namespace);
   }
 
-  /** Resolves when it is durable, or is known not to be, which is logged: whoever fills or forbids the ConfigMap keeps nothing from being enforced. */
-  async put(key: string, entry: object): Promise<void> {
-    const json = JSON.stringify(entry);
-    const text = `${this.#mac(key, json)} ${json}`;
+  /** Resolves with whether it is durable; why not is logged. */
+  async put(key: string, entry: object): Promise<boolean> {
+    const text = this.place.signatures.sign(key, JSON.stringify(entry));
     const size = Buffer.byteLength(key + text);
-    if (this.#bytes - (this.#sizes.get(key) ?? 0) + size > MOST_BYTES) return this.#warn('JournalFull', `it has ${this.#sizes.size} entries`);
+    if (this.#bytes - (this.#sizes.get(key) ?? 0) + size > MOST_BYTES) return this.#notWritten('JournalFull', `it has ${this.#sizes.size} entries`);
     this.#count(key, size);
     this.#changes.set(key, text);
-    await this.flush();
+    return this.flush();
   }
 
   remove(key: string): void {
@@ -59,43 +60,43 @@ export class JournalStore {
     this.#removing ??= setTimeout(() => void this.flush(), REMOVED_WITHIN_MS).unref();
   }
 
-  /** What operators wrote, by key; anything else is taken away. Rejects with KubeError. */
-  read(): Promise<Map<string, unknown>> {
-    return this.#turn.through(async () => {
+  /** What operators wrote, by key, but for what `isKnown` when it is read; anything else is taken away. Rejects with KubeError or ChainError. */
+  async read(isKnown: (key: string) => boolean): Promise<Map<string, unknown>> {
+    const unknown = await this.#turn.through(async () => {
       const { data = {} } = await this.api.get<{ data?: Record<string, string> }>(this.#path);
-      const entries = new Map<string, unknown>();
-      for (const [key, text] of Object.entries(data).filter(([one]) => !this.#changes.has(one))) {
-        const json = text.slice(text.indexOf(' ') + 1);
-        if (text === `${this.#mac(key, json)} ${json}`) {
-          this.#count(key, Buffer.byteLength(key + text));
-          entries.set(key, JSON.parse(json));
-        } else {
-          this.logger.warn(`entry ${key} of ConfigMap ${JOURNAL_NAME} was not written with this operator's key: it is removed, and gets no receipt`, { code: 'JournalEntryForeign' });
-          this.remove(key);
-        }
-      }
-      return entries;
+      return Object.entries(data).filter(([key]) => !this.#changes.has(key) && !isKnown(key));
     });
+    const entries = new Map<string, unknown>();
+    const gate = new Gate(OPENED_AT_ONCE);
+    const open = async ([key, signed]: [string, string]): Promise<void> => {
+      const text = await this.place.signatures.open(key, signed);
+      if (text === undefined) {
+        this.logger.warn(`entry ${key} of ConfigMap ${NAME} is not signed by an operator: it is removed, and gets no receipt`, { code: 'JournalEntryForeign' });
+        return this.remove(key);
+      }
+      this.#count(key, Buffer.byteLength(key + signed));
+      entries.set(key, JSON.parse(text));
+    };
+    await Promise.all(unknown.map((entry) => gate.through(() => open(entry))));
+    return entries;
   }
 
-  /** Never rejects. What could not be written goes with the next write. */
-  flush(): Promise<void> {
+  /** Resolves with whether all was written. What the API server may take later goes with the next write. */
+  flush(): Promise<boolean> {
     return (this.#next ??= this.#turn.through(async () => {
-      // Those of the same turn of the event loop come along.
+      // Those that come at the same moment come along.
       await Promise.resolve();
       this.#next = undefined;
       clearTimeout(this.#removing);
       this.#removing = undefined;
       const changes = this.#changes;
-      if (changes.size === 0) return;
       this.#changes = new Map();
       try {
-        await this.api.patch(this.#path, 'application/merge-patch+json', { data: Object.fromEntries(changes) });
+        if (changes.size > 0) await this.api.patch(this.#path, 'application/merge-patch+json', { data: Object.fromEntries(changes) });
+        return true;
       } catch (error) {
-        const { code, message } = describeError(error);
-        // Where there is no ConfigMap, or no right to it, they would gather for good.
-        if (code !== 'NotFound' && code !== 'Forbidden') this.#changes = new Map([...changes, ...this.#changes]);
-        this.#warn('JournalNotWritten', message);
+        if (!isDeclined(error)) this.#changes = new Map([...changes, ...this.#changes]);
+        return this.#notWritten('JournalNotWritten', describeError(error).message);
       }
     }));
   }
@@ -106,13 +107,10 @@ export class JournalStore {
     else this.#sizes.set(key, size);
   }
 
-  #mac(key: string, json: string): string {
-    return createHmac('sha256', this.place.secret).update(`enc/operator-journal/v1\n${key}\n${json}`).digest('base64url');
-  }
-
-  #warn(code: string, why: string): void {
-    if (performance.now() - this.#warned < WARNED_EVERY_MS) return;
+  #notWritten(code: string, why: string): false {
+    if (performance.now() - this.#warned < WARNED_EVERY_MS) return false;
     this.#warned = performance.now();
-    this.logger.warn(`ConfigMap ${this.place.namespace}/${JOURNAL_NAME} is not written: ${why}. The operator goes on, but if it ends before validators took a report, that receipt is lost`, { code });
+    this.logger.warn(`ConfigMap ${this.place.namespace}/${NAME} is not written: ${why}. The operator goes on, but if it ends before validators took a report, that receipt is lost`, { code });
+    return false;
   }
 }

@@ -83,12 +83,14 @@ export class ServiceReconciler implements Reconciler {
   }
 
   #deedOf({ metadata: { name, namespace, uid } }: Service, slice: EndpointSlice, reason: string): Doable {
-    const { metadata, endpoints, ports } = slice;
+    const { metadata, endpoints } = slice;
+    const before = this.sources.endpointSlices.byIndex(`${namespace}/${name}`).filter((one) => one.metadata.name === metadata.name);
     return {
       object: { kind: 'Service', namespace, name, uid },
       reason,
       action: `EndpointSlice ${metadata.name}: ${(endpoints ?? []).flatMap(({ addresses }) => addresses).join(', ') || 'empty'}`,
-      trace: { kind: 'EndpointSlice', namespace, name: metadata.name, has: { ports, endpoints: endpoints?.map(({ addresses, conditions }) => ({ addresses, conditions })) } },
+      // Any change: nobody else writes it, and its endpoints would fill the journal.
+      trace: { kind: 'EndpointSlice', namespace, name: metadata.name, unlessAt: before.flatMap((one) => one.metadata.resourceVersion ?? []), has: {} },
       do: () => serverSideApply(this.sources.api, RESOURCES.EndpointSlice, slice).then(() => true),
     };
   }
