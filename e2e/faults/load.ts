@@ -5,6 +5,8 @@ import { createChainClient } from '../../chain/client/chainClient.js';
 import { loadKeyFile } from '../../chain/client/keyFile.js';
 import type { ChainClient } from '../../chain/client/types.js';
 import { KubeError } from '../../kube/kubeError.js';
+import { namespaceScope } from '../../receipts/history.js';
+import type { ReceiptPredicate } from '../../receipts/types.js';
 import { waitFor } from '../stack/waitFor.js';
 import type { Bed } from './bed.js';
 import type { BoundPod, Claims } from './checker/claims.js';
@@ -77,9 +79,15 @@ export class Load {
     await waitFor(`${pods} pods to run`, async () => (await this.staying()) === pods, { timeoutMs: 120_000, everyMs: 1_000 });
   }
 
-  /** How many of those run. */
-  async staying(): Promise<number> {
-    return (await this.bed.api.get<{ items: PodObject[] }>(PODS, { labelSelector: 'faults=staying', fieldSelector: 'status.phase=Running' })).items.length;
+  /** How many of those run, and have what these selectors ask. */
+  async staying(...selectors: string[]): Promise<number> {
+    return (await this.bed.api.get<{ items: PodObject[] }>(PODS, { labelSelector: ['faults=staying', ...selectors].join(), fieldSelector: 'status.phase=Running' })).items.length;
+  }
+
+  /** All of its namespace, proved to be all. */
+  async receiptsSince(height: number): Promise<ReceiptPredicate[]> {
+    const { statements } = await this.#client.history({ scope: namespaceScope(NAMESPACE), from: height, to: Math.max(height, this.#client.head().height) });
+    return statements.map(({ predicate }) => predicate);
   }
 
   /** Those that were not seen bound yet when it was stopped. */
