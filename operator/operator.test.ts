@@ -81,7 +81,8 @@ it("keeps no namespace's pod waiting behind all those of another", async () => {
   await operator.stop();
 });
 
-it('asks the ledger about none of the pods that run when it takes over', async () => {
+/** An operator that has taken over a cluster in which a placed pod runs. */
+async function overRunningPod() {
   const ledger = new ReadyChain();
   const client = new MemoryChain(ledger);
   const labels = { 'enc.metanode.io/enforced': 'true' };
@@ -92,7 +93,9 @@ it('asks the ledger about none of the pods that run when it takes over', async (
   expect(ledger.place('old', { podUid: 'old-uid', specHash: verdict.facts.object.specHash })).toMatchObject({ code: 'Placed' });
   const pod = { ...asked, spec: { ...asked.spec, nodeName: 'eu-1' }, status: { phase: 'Running' } };
   const written: string[] = [];
-  const api = clusterOf({ [RESOURCES.Pod.collection]: pod, [RESOURCES.Namespace.collection]: { metadata: { name: 'payments', uid: 'n', resourceVersion: '1', labels } } }, (path) => written.push(path));
+  const cluster = clusterOf({ [RESOURCES.Pod.collection]: pod, [RESOURCES.Namespace.collection]: { metadata: { name: 'payments', uid: 'n', resourceVersion: '1', labels } } }, (path) => written.push(path));
+  const removed = vi.fn(() => Promise.resolve());
+  const api = { ...cluster, get: (path: string) => (path === RESOURCES.Pod.path('old', 'payments') ? Promise.resolve(pod) : cluster.get(path)), delete: removed } as KubeApi;
   const [logger, metrics] = [silentLogger(), createMetrics()];
   const operator = new Operator({ api, client, genesis: ledger.genesis, logger, metrics, informers: createInformers(api, logger, metrics), books: new PodBooks(client, logger), identity: 'one' });
   const getState = vi.spyOn(client, 'getState');
@@ -100,7 +103,19 @@ it('asks the ledger about none of the pods that run when it takes over', async (
   // The scheduler has followed it, and it was judged and marked with its region.
   await vi.waitFor(() => expect(client.statements()).toContainEqual(expect.objectContaining({ operationType: 'placement.transition', code: 'Running' })), 5_000);
   await vi.waitFor(() => expect(written).toContain(RESOURCES.Pod.path('old', 'payments')), 5_000);
+  return { operator, client, getState, removed };
+}
+
+it('asks the ledger about none of the pods that run when it takes over', async () => {
+  const { operator, getState } = await overRunningPod();
   expect(getState.mock.calls.filter(([key]) => key.endsWith('/old-uid'))).toEqual([]);
+  await operator.stop();
+});
+
+it('removes a pod of which the former leader said that it has failed, though that is final only now', async () => {
+  const { operator, client, removed } = await overRunningPod();
+  client.commit([client.ledger.sign('operator', 'placement.transition', { podUid: 'old-uid', to: 'Failed', reason: 'its node is lost' }, { operationId: randomUUID() })]);
+  await vi.waitFor(() => expect(removed).toHaveBeenCalledWith(RESOURCES.Pod.path('old', 'payments'), expect.anything()), 5_000);
   await operator.stop();
 });
 

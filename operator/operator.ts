@@ -32,6 +32,7 @@ import type { KubeApi } from '../kube/kubeApi.js';
 import { keyOf, type KubeObject, type Node, type Pod } from '../kube/kubeObject.js';
 import type { Logger } from './runtime/logger.js';
 import type { OperatorMetrics } from './runtime/metrics.js';
+import { isOver } from './scheduler/decide.js';
 import { confirmedGone, gonePods } from './scheduler/sweep.js';
 
 export interface OperatorOptions {
@@ -230,7 +231,7 @@ export class Operator {
     });
   }
 
-  #applied({ operationType, object, details }: ReceiptPredicate): void {
+  #applied({ operationType, code, object, details }: ReceiptPredicate): void {
     const { encClusters, nodes, waiting, partChanged } = this.#controllers;
     switch (operationType) {
       case 'node.commit':
@@ -246,8 +247,7 @@ export class Operator {
         nodes.queue.add(object!.name);
         return this.#nodesChanged();
       case 'placement.transition':
-        waiting.somethingChanged();
-        return partChanged(this.#running.get(object?.uid ?? ''));
+        return this.#transitioned(code, this.#running.get(object?.uid ?? ''));
       case 'placement.request':
         waiting.podPlaced();
         // One that the copy of the cluster does not have yet is not gone: it is looked at when it comes.
@@ -259,6 +259,14 @@ export class Operator {
         for (const key of encClusters.refusals.keys()) encClusters.refusals.forget(key);
         return encClusters.addAll();
     }
+  }
+
+  #transitioned(to: string, pod: Pod | undefined): void {
+    const { waiting, scheduler, partChanged } = this.#controllers;
+    waiting.somethingChanged();
+    // It does not go on running, whoever reported that.
+    if (to === 'Failed' && pod && !isOver(pod)) scheduler.queue.add(pod.metadata.uid);
+    partChanged(pod);
   }
 
   /** Votes, filings and decisions change what a Proposal or Dispute shows. */
@@ -316,8 +324,8 @@ export class Operator {
   async #sweep(): Promise<void> {
     const { client, logger, books } = this.options;
     try {
-      const clusters = new Set(this.#informers.encClusters.list().map(({ metadata }) => metadata.name));
-      const missing = gonePods({ admissions: books.admissions.all(), clusters, exists: (uid) => this.#running.get(uid) !== undefined, now: client.head().timestamp });
+      const others = new Set(client.policySet().clusters.map(({ name }) => name).filter((name) => !this.#informers.encClusters.get(name)));
+      const missing = gonePods({ admissions: books.admissions.all(), others, exists: (uid) => this.#running.get(uid) !== undefined, now: client.head().timestamp });
       const gone = await confirmedGone(this.options.api, missing);
       for (const uid of gone) this.#controllers.scheduler.queue.add(uid);
       if (gone.length > 0) logger.info('pods are gone that the ledger still counts', { pods: gone.length });

@@ -1,6 +1,8 @@
 import { expect, it, vi } from 'vitest';
+import { ChainError } from '../chain/client/chainError.js';
 import type { KubeApi } from '../kube/kubeApi.js';
-import { tamperingFacts, watchConfigurations, type Tampering } from './configurationWatch.js';
+import { aPolicySet } from '../policy/testing/builders.js';
+import { recordTampering, tamperingFacts, watchConfigurations, type Tampering } from './configurationWatch.js';
 import type { Logger } from './logger.js';
 import { CONFIGURATION, FIELD_MANAGER } from './ownObjects.js';
 
@@ -34,4 +36,14 @@ it('finds out who wrote it', async () => {
   watch.start();
   await vi.waitFor(() => expect(found).toHaveBeenCalled());
   expect(tamperingFacts(found.mock.calls[0]![0], 1).guards[0]!.message).toContain('by "kubectl-edit"');
+});
+
+it.each([
+  [false, 'r'],
+  [true, 'no validator'],
+])('is sent again while no validator answers, unless it gives up (%s)', async (givesUp, result) => {
+  const submit = vi.fn().mockRejectedValueOnce(new ChainError('Unreachable', 'no validator')).mockResolvedValue({ receiptId: 'r' });
+  const context = { client: { submit, policySet: () => aPolicySet() }, now: () => 1 } as unknown as Parameters<typeof recordTampering>[0];
+  const tampering: Tampering = { kind: 'ValidatingWebhookConfiguration', operation: 'DELETE', hooks: ['admission'], object: { kind: 'ValidatingWebhookConfiguration', metadata: { name: CONFIGURATION } } };
+  expect(await recordTampering(context, tampering, () => givesUp).catch((error: Error) => error.message)).toBe(result);
 });

@@ -1,4 +1,6 @@
 // Sees when somebody changes or deletes this program's webhook configurations, which admission itself never is asked about: puts them right at once and leaves a receipt.
+import { ChainError } from '../chain/client/chainError.js';
+import { untilReached } from '../chain/client/untilReached.js';
 import { Informer, type InformerMetrics } from '../kube/informer.js';
 import type { KubeApi } from '../kube/kubeApi.js';
 import { RESOURCES } from '../kube/kubeObject.js';
@@ -48,10 +50,15 @@ export function tamperingFacts({ kind, operation, object, hooks }: Tampering, ti
   };
 }
 
-/** Resolves with the receipt's id. */
-export async function recordTampering({ client, now }: Pick<CheckContext, 'client' | 'now'>, tampering: Tampering): Promise<string> {
-  const facts = tamperingFacts(tampering, now());
-  return (await client.submit('admission.verdict', { facts, verdict: evaluate(client.policySet(), facts) })).receiptId;
+/** Resolves with the receipt's id. Nothing else tells of it once it is put right, so it is sent until validators take it; rejects with ChainError when they refuse it, or it `givesUp`. */
+export async function recordTampering({ client, now }: Pick<CheckContext, 'client' | 'now'>, tampering: Tampering, givesUp: () => boolean): Promise<string> {
+  let receiptId = '';
+  const send = async (): Promise<void> => {
+    const facts = tamperingFacts(tampering, now());
+    ({ receiptId } = await client.submit('admission.verdict', { facts, verdict: evaluate(client.policySet(), facts) }));
+  };
+  await untilReached(send, { isFinal: (error) => !(error instanceof ChainError && error.code === 'Unreachable') || givesUp(), tell: () => undefined });
+  return receiptId;
 }
 
 export interface ConfigurationWatch {

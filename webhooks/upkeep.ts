@@ -14,6 +14,8 @@ import { readGiven, selfMade, watchFiles, type ServingCertificate } from './tls/
 const FILES_EVERY_MS = 10_000;
 const EVERY_MS = 60_000;
 const START_AGAIN_MS = 1_000;
+/** Changes that wait for their receipts while no validators answer. */
+const MOST_UNRECORDED = 16;
 
 const reasonOf = (error: unknown) => (error instanceof Error ? error.message : String(error));
 
@@ -39,6 +41,7 @@ export interface UpkeepParts {
 
 export class Upkeep {
   readonly #configurations: ConfigurationWatch;
+  #unrecorded = 0;
 
   /** `serving`: what the server began with. */
   constructor(
@@ -121,13 +124,15 @@ export class Upkeep {
   async #putRight(tampering: Tampering): Promise<void> {
     const { context, metrics, logger } = this.parts;
     const { kind, hooks } = tampering;
-    try {
-      metrics.tampered.inc({ kind });
-      await this.#register();
-      const receiptId = await recordTampering(context, tampering);
-      logger.error(`${kind} was changed by somebody else and put right`, { code: 'ConfigurationTampered', hooks, receiptId });
-    } catch (error) {
-      logger.error('a changed configuration could not be put right or recorded; upkeep tries again', { code: 'UpkeepFailed', reason: reasonOf(error) });
-    }
+    metrics.tampered.inc({ kind });
+    // Neither waits for the other.
+    void this.#register().catch((error: unknown) => logger.error('a changed configuration could not be put right; upkeep tries again', { code: 'UpkeepFailed', reason: reasonOf(error) }));
+    this.#unrecorded += 1;
+    const recorded = await recordTampering(context, tampering, () => this.#unrecorded > MOST_UNRECORDED).then(
+      (receiptId) => ({ receiptId }),
+      (error: unknown) => ({ noReceipt: reasonOf(error) }),
+    );
+    this.#unrecorded -= 1;
+    logger.error(`${kind} was changed by somebody else`, { code: 'ConfigurationTampered', hooks, ...recorded });
   }
 }

@@ -97,4 +97,9 @@ describe('files', () => {
     expect(keys.get('a')!.publicKey).not.toBe(keys.get('b')!.publicKey);
     expect(nodeKeys(path.join(folder, 'keys'), ['a']).get('a')).toEqual(keys.get('a'));
   });
+
+  it('makes a key where only its file was made', () => {
+    writeFileSync(path.join(folder, 'empty.key'), '', { mode: 0o600 });
+    expect(nodeKeys(folder, ['empty']).get('empty')).toHaveProperty('publicKey');
+  });
 });

@@ -51,6 +51,18 @@ beforeEach(() => {
 afterEach(() => agents.forEach((agent) => agent.stop()));
 
 describe('who serves a service', () => {
+  it('is removed again, though nobody heard that the ledger took it', async () => {
+    const submit = client.submit.bind(client);
+    vi.spyOn(client, 'submit').mockImplementationOnce(async (type, payload) => {
+      await (await submit(type, payload)).finalised();
+      wanted = [];
+      throw new Error('the answer was lost');
+    });
+    wanted = [endpoint(1)];
+    start();
+    await soon(() => expect(client.statements().map(({ operationType }) => operationType)).toContain('endpoint.remove'));
+  });
+
   it('is signed, measured and shared calls with; who stops answering gets none', async () => {
     start();
     await soon(() => expect(served()).toEqual([url(1), url(2)]));

@@ -92,8 +92,10 @@ export class EndpointBeats {
   async #isTaken(endpoint: ServiceEndpoint, sent: Promise<Pick<TransactionResult, 'outcome' | 'code' | 'reason'>>): Promise<boolean> {
     const { outcome, code, reason } = await sent.catch((error: unknown) => {
       const { code: failure, message } = describeError(error);
-      if (failure !== 'Refused') throw error;
-      return { outcome: 'refused', code: failure, reason: message };
+      if (failure === 'Refused') return { outcome: 'refused', code: failure, reason: message };
+      // The ledger may have taken it.
+      this.#known = undefined;
+      throw error;
     });
     if (outcome === 'applied') return true;
     this.#refused.set(idOf(endpoint), true);

@@ -1,5 +1,5 @@
 // The BLS key of each node: read from its file, made when there is none.
-import { existsSync, mkdirSync } from 'node:fs';
+import { existsSync, mkdirSync, rmSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { createNodeKey, loadNodeKeyFile, writeKeyFile, type NodeKey } from '../../chain/client/keyFile.js';
 
@@ -9,6 +9,8 @@ export function nodeKeys(folder: string, names: readonly string[]): Map<string, 
   return new Map(
     names.map((name) => {
       const file = path.join(folder, `${name}.key`);
+      // Left by who was killed while he made it.
+      if (statSync(file, { throwIfNoEntry: false })?.size === 0) rmSync(file);
       if (!existsSync(file)) writeKeyFile(file, createNodeKey());
       return [name, loadNodeKeyFile(file)];
     }),

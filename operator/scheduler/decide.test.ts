@@ -62,9 +62,10 @@ describe('gonePods', () => {
     ['there', admission('there'), []],
     ['admitted a moment ago, perhaps not stored yet', admission('gone', { time: 90_000 }), []],
     ['of another cluster', admission('gone', { cluster: 'us' }), []],
+    ['of a cluster that was removed', admission('gone', { cluster: 'old' }), ['gone']],
     ['of no cluster', admission('gone', { cluster: null }), []],
   ])('%s', (_name, facts, uids) => {
-    expect(gonePods({ admissions: [facts], clusters: new Set(['eu']), exists: (uid) => uid === 'there', now: 100_000 }).map(({ uid }) => uid)).toEqual(uids);
+    expect(gonePods({ admissions: [facts], others: new Set(['us']), exists: (uid) => uid === 'there', now: 100_000 }).map(({ uid }) => uid)).toEqual(uids);
   });
 });
 

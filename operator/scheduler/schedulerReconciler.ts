@@ -99,7 +99,7 @@ export class SchedulerReconciler implements Reconciler {
     const pod = this.sources.pod(uid);
     const memory = this.#memoryOf(uid);
     // A pod that is not bound is asked for: the answer tells of a decision that was made before.
-    if (pod?.spec.nodeName && !memory.decision) memory.decision = await this.#decisionOf(uid);
+    if (pod?.spec.nodeName) memory.decision = await this.#decisionOf(uid, memory);
     const step = await this.#next(pod, memory);
     switch (step.do) {
       case 'nothing':
@@ -146,8 +146,10 @@ export class SchedulerReconciler implements Reconciler {
     return memory;
   }
 
-  async #decisionOf(uid: string): Promise<Memory['decision']> {
-    return this.sources.placed(uid) ?? this.#readDecision(uid);
+  /** Its end may have been reported by a former leader, or here without an answer. */
+  async #decisionOf(uid: string, { decision }: Memory): Promise<Memory['decision']> {
+    const known = this.sources.placed(uid);
+    return known && hasEnded(known) ? known : (decision ?? known ?? this.#readDecision(uid));
   }
 
   async #readDecision(uid: string, minHeight?: number): Promise<Memory['decision']> {
@@ -255,7 +257,7 @@ export class SchedulerReconciler implements Reconciler {
     if (ended) {
       // Perhaps because the pod did, which a copy of the cluster that is behind does not tell.
       const now = await this.#present(pod);
-      if (!now || isOver(now)) return { quiet: 'it has ended' };
+      if (!now || isOver(now) || now.metadata.deletionTimestamp !== undefined) return { quiet: 'it has ended' };
     }
     const failed = ended ? {} : await this.#transition(pod.metadata.uid, { do: 'transition', to: 'Failed', reason }, memory);
     const code = this.sources.lost(memory.decision!.targetNode) === undefined ? 'PlacementEnded' : 'NodeLost';

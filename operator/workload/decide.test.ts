@@ -68,7 +68,9 @@ describe('plan', () => {
     ['slashed: nothing is made', { state: 'Slashed' }, []],
     ['not enforced: registered, but not made', { onLedger: false, preview: null }, ['workload.put']],
     ['a complete Job', { kind: 'Job', child: 'ours', state: 'Running', conditions: done }, ['workload.transition']],
-    ['a complete Job that the ledger does not know to run yet', { kind: 'Job', child: 'ours', state: 'Scheduled', conditions: done }, []],
+    ['a complete Job that the ledger does not know to run yet', { kind: 'Job', child: 'ours', state: 'Scheduled', conditions: done, pods: [pod([])] }, []],
+    ['one whose pods went before anybody reported them', { kind: 'Job', child: 'ours', state: 'Scheduled', conditions: done }, ['workload.transition', 'workload.transition']],
+    ['one of which no pod was ever placed', { kind: 'Job', child: 'ours', state: 'Pending', conditions: done }, []],
     [
       'a failed Job, wherever it was',
       { kind: 'Job', child: 'ours', state: 'Pending', conditions: [{ type: 'Failed', status: 'True', reason: 'BackoffLimitExceeded' }] },

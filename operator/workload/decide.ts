@@ -27,14 +27,16 @@ function ended({ object, child }: SeenWorkload): { to: 'Completed' | 'Failed'; r
 }
 
 function transition(seen: SeenWorkload): { steps: Step[]; againMs?: number } {
-  const { object, record } = seen;
+  const { object, record, pods } = seen;
   const end = ended(seen);
   if (!end) return { steps: [], againMs: JUDGE_AGAIN_MS };
   if (!record || ENDED.includes(record.state)) return { steps: [] };
-  // The ledger goes step by step: a Job that completed before its pods were reported is not running yet there.
-  if (end.to === 'Completed' && record.state !== 'Running') return { steps: [], againMs: LOOK_AGAIN_MS };
   const { namespace, name, uid = '' } = object.metadata;
-  return { steps: [transaction('workload.transition', { namespace, name, uid, ...end })] };
+  const to = (state: { to: WorkloadState; reason: string }) => transaction('workload.transition', { namespace, name, uid, ...state });
+  if (end.to === 'Failed' || record.state === 'Running') return { steps: [to(end)] };
+  // The ledger goes step by step: a Job that completed before its pods were reported is not running yet there.
+  if (record.state === 'Scheduled' && pods.length === 0) return { steps: [to({ to: 'Running', reason: 'its pods ran and were removed before they were reported' }), to(end)] };
+  return { steps: [], againMs: LOOK_AGAIN_MS };
 }
 
 /** Of one that is being deleted. */

@@ -1,4 +1,4 @@
-// Evictions in enforced namespaces: harmless, for what comes in the pod's place needs its own verdict and placement, but never without a receipt.
+// Evictions in enforced namespaces: harmless, for what comes in the pod's place needs its own verdict and placement, and with a receipt as long as validators answer.
 import { factsOf, type Check } from './check.js';
 import { enforcementOf } from './enforcement.js';
 
