@@ -47,7 +47,7 @@ validators:
   external: []
   # Blocks from one snapshot of the state to the next, which who is far behind takes instead of every block; 0 for none.
   snapshotEvery: 2000
-  # A validator further behind than so many blocks takes a snapshot of the others; 0 executes every block.
+  # A validator further behind than so many blocks takes a snapshot of the others, unless it has more than so many and keeps all; 0 executes every block.
   snapshotSyncAbove: 5000
   # Blocks and receipts older than so many are dropped once a snapshot replaces them, as disk space asks; 0 keeps all. Headers, certificates and
   # what proves the kept receipts stay. A relay keeps all that it has followed; export and replay need a copy from block 1 on.
@@ -76,7 +76,7 @@ validators:
 relays:
   # Non-voting followers that check and execute every block and serve reads (Service NAME-relays); 0 for none.
   replicas: 2
-  # A relay further behind than so many blocks begins with a snapshot, and has no receipts of before it; 0 executes every block.
+  # A relay further behind than so many blocks begins with a snapshot, and has no receipts of before it, unless it has more than so many; 0 executes every block.
   snapshotSyncAbove: 5000
   storage:
     # Empty: as for validators.

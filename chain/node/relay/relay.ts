@@ -25,6 +25,7 @@ import { NodeError } from '../nodeError.js';
 import { nodeStatus } from '../nodeStatus.js';
 import { fetchSnapshot } from '../snapshot/fetchSnapshot.js';
 import { httpSource } from '../snapshot/httpSource.js';
+import { hasHistory } from '../snapshot/snapshotCatchUp.js';
 import { adoptInstalled, installSnapshot } from '../snapshot/installSnapshot.js';
 import { SnapshotFiles } from '../snapshot/snapshotFiles.js';
 import { disk, makeDirectory } from '../storage/durableFile.js';
@@ -101,7 +102,7 @@ export class Relay {
     this.hooks.listening(`relay ${name} of chain "${genesis.chainId}" at height ${this.#chain.height}: API ${api.host}:${api.port}, metrics ${metrics.host}:${metrics.port}, following ${this.config.from.join(', ')}`);
   }
 
-  /** Far behind, with a snapshot of the validators instead of its own chain. */
+  /** Far behind and with little of its own, with a snapshot of the validators instead. */
   async #openChain({ blocks, incoming }: ReturnType<typeof homeFiles>): Promise<void> {
     const { genesis, snapshotSyncAbove = DEFAULT_KEEP.snapshotSyncAbove } = this.config;
     const open = async (): Promise<void> => {
@@ -110,7 +111,7 @@ export class Relay {
       this.#chain = await ChainState.open(blocks, genesis);
     };
     await open();
-    if (!(await this.#install(this.#chain.height + snapshotSyncAbove))) return;
+    if (hasHistory(this.#chain.store, snapshotSyncAbove) || !(await this.#install(this.#chain.height + snapshotSyncAbove))) return;
     await this.#chain.store.close();
     await open();
   }

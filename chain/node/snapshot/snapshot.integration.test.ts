@@ -91,6 +91,16 @@ it('drops what a snapshot replaces where that was asked for, and nothing elsewhe
   expect(bpci('replay', '--home', set.home(2)).code).toBe(0);
 }, 120_000);
 
+it('a validator that keeps all blocks loses none by being away for long', async () => {
+  await set.kill('SIGKILL', 2);
+  configure(2, { snapshotSyncAbove: 10 });
+  // Of the others, the last keeps what it misses.
+  const target = await grow(25);
+  set.start(2);
+  await until('it to be back', async () => (await height(2)) >= target);
+  expect((await fetch(`${set.endpoint(2)}/v1/blocks/1`)).status).toBe(200);
+}, 120_000);
+
 it.each([
   ['starts far behind begins with a snapshot too', '10'],
   ['is less far behind does so where the blocks that it lacks were dropped', '1000'],

@@ -72,11 +72,11 @@ function peer(name: string, manifest: unknown, part: (index: number) => unknown)
 const silent: SnapshotSource = { name: 'silent', manifest: () => Promise.reject(new Error('late')), part: () => Promise.reject(new Error('late')) };
 
 /** Under a date that the test sets. */
-function catchingUp(sources: SnapshotSource[], height: () => number): { catchUp: SnapshotCatchUp; told: string[] } {
+function catchingUp(sources: SnapshotSource[], height: () => number, keepsHistory = false): { catchUp: SnapshotCatchUp; told: string[] } {
   const home = temporaryDirectory();
   const told: string[] = [];
   const catchUp = new SnapshotCatchUp(
-    { genesis: network.genesis, files: { blocks: path.join(home, 'blocks'), incoming: path.join(home, 'incoming') }, above: 2 },
+    { genesis: network.genesis, files: { blocks: path.join(home, 'blocks'), incoming: path.join(home, 'incoming') }, above: 2, keepsHistory },
     { height, known: () => ({ since: 0, hash: validatorsHash(network.set) }), votes: () => 0, sources: () => [...sources], changed: () => undefined, refused: () => undefined, installed: () => told.push('installed'), failed: (reason) => told.push(reason), fatal: (error) => told.push(String(error)) },
   );
   onTestFinished(() => void vi.useRealTimers());
@@ -192,6 +192,25 @@ describe('a snapshot', () => {
     await vi.waitFor(() => expect(told).toEqual(['the blocks came sooner than the snapshot of block 3']));
     await catchUp.stop();
     await chain.store.close();
+  });
+
+  it('takes the place of a history only when no block has come for a minute', async () => {
+    let height = 0;
+    const { catchUp, told } = catchingUp([silent], () => height, true);
+    const stands = (seconds: number) => {
+      for (let second = 0; second < seconds; second++) {
+        expect(catchUp.learned(100)).toBe(false);
+        vi.setSystemTime(Date.now() + 1_000);
+      }
+    };
+    stands(59);
+    height = 1;
+    stands(59);
+    // Without a link.
+    vi.setSystemTime(Date.now() + 30_000);
+    stands(60);
+    expect(catchUp.learned(100)).toBe(true);
+    await vi.waitFor(() => expect(told).toHaveLength(1));
   });
 
   it('is asked of a peer that links, or links again, after the first had none, without holding blocks back for longer; of the same ones only a minute later', async () => {

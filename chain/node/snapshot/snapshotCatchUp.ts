@@ -9,6 +9,13 @@ import type { KnownSet } from './manifest.js';
 const RETRY_AFTER_MS = 60_000;
 /** Then blocks are fetched as well: one peer that gives its parts slowly would keep this validator behind for hours. */
 const ALONE_MS = 60_000;
+/** Without a block for so long, though peers are far ahead, they have the next one no more. */
+const STUCK_MS = 60_000;
+/** Peers tell their height more often: after so long without a word it is the links that were away, or this process. */
+const UNHEARD_MS = 20_000;
+
+/** A snapshot takes the place of the store, and of the receipts in it. So few blocks as it would be taken for are no loss. */
+export const hasHistory = ({ height, bodiesFrom }: { height: number; bodiesFrom: number }, above: number): boolean => height - bodiesFrom >= above;
 
 export interface CatchUpHooks {
   height(): number;
@@ -31,6 +38,8 @@ export class SnapshotCatchUp {
   #notBefore = 0;
   /** Since peers were asked last. The first link tells the height, so at a start only one may have been there to ask. */
   #hasNewLink = false;
+  /** From when to when it was told that it is far behind at this height. */
+  #stood = { height: -1, since: 0, until: 0 };
   readonly #stopped = new AbortController();
   #work: Promise<void> = Promise.resolve();
 
@@ -40,6 +49,8 @@ export class SnapshotCatchUp {
       files: { blocks: string; incoming: string };
       /** Blocks behind; 0 = never. */
       above: number;
+      /** It executes every block for as long as it gets any. */
+      keepsHistory?: boolean;
     },
     private readonly hooks: CatchUpHooks,
   ) {}
@@ -53,6 +64,7 @@ export class SnapshotCatchUp {
   learned(height: number): boolean {
     const { above } = this.options;
     if (this.#running || this.#stopped.signal.aborted || above === 0 || height - this.hooks.height() <= above) return this.running;
+    if (this.options.keepsHistory && !this.#isStuck()) return false;
     if (Date.now() >= this.#notBefore) this.#aloneUntil = Date.now() + ALONE_MS;
     else if (!this.#hasNewLink) return false;
     this.#hasNewLink = false;
@@ -70,6 +82,13 @@ export class SnapshotCatchUp {
   async stop(): Promise<void> {
     this.#stopped.abort();
     await this.#work;
+  }
+
+  #isStuck(): boolean {
+    const [height, now] = [this.hooks.height(), Date.now()];
+    const isAsBefore = height === this.#stood.height && now - this.#stood.until < UNHEARD_MS;
+    this.#stood = { height, since: isAsBefore ? this.#stood.since : now, until: now };
+    return now - this.#stood.since >= STUCK_MS;
   }
 
   async #run(): Promise<void> {

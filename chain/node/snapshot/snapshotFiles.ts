@@ -2,7 +2,7 @@
 import { appendFile, mkdir, readdir, readFile, rename, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { utf8 } from '../../../crypto/encoding.js';
-import { disk, replaceFile, syncDirectory } from '../storage/durableFile.js';
+import { disk, replaceFile, syncDirectory, syncPath } from '../storage/durableFile.js';
 import type { SnapshotManifest, StateRecord } from './manifest.js';
 import { snapshotsToKeep } from './retention.js';
 
@@ -54,6 +54,8 @@ export class SnapshotFiles {
   /** Gives it its name, and removes those that need not be kept any more. */
   async finish(manifest: SnapshotManifest, firstBlock: number): Promise<void> {
     const { height } = manifest.header;
+    // Blocks are dropped in trust of it.
+    for (const name of await readdir(this.#unfinished(height))) await syncPath(disk, path.join(this.#unfinished(height), name));
     await replaceFile(disk, path.join(this.#unfinished(height), 'manifest.json'), utf8(JSON.stringify(manifest)));
     await rename(this.#unfinished(height), path.join(this.directory, String(height)));
     await syncDirectory(disk, this.directory);

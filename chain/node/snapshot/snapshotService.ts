@@ -5,7 +5,7 @@ import { DEFAULT_KEEP, homeFiles, type NodeConfig } from '../config.js';
 import type { Logger } from '../logger.js';
 import { reasonOf } from '../nodeError.js';
 import { SnapshotMaker } from './makeSnapshot.js';
-import { SnapshotCatchUp, type CatchUpHooks } from './snapshotCatchUp.js';
+import { hasHistory, SnapshotCatchUp, type CatchUpHooks } from './snapshotCatchUp.js';
 import { SnapshotFiles } from './snapshotFiles.js';
 import { SnapshotPeers, type AskSnapshot } from './snapshotPeers.js';
 
@@ -51,7 +51,7 @@ export class SnapshotService {
       });
     }
     this.#catchUp = new SnapshotCatchUp(
-      { genesis, files, above: snapshotSyncAbove },
+      { genesis, files, above: snapshotSyncAbove, keepsHistory: retainBlocks === undefined && hasHistory(chain.store, snapshotSyncAbove) },
       {
         votes,
         changed,

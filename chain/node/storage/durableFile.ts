@@ -36,8 +36,13 @@ export async function writeFully(file: DiskFile, bytes: Uint8Array, position: nu
   }
 }
 
-export async function syncDirectory(on: Disk, directory: string): Promise<void> {
-  const handle = await on.open(directory, 'r');
+export function syncDirectory(on: Disk, directory: string): Promise<void> {
+  return syncPath(on, directory);
+}
+
+/** Of a file, whatever was written to it so far. */
+export async function syncPath(on: Disk, name: string): Promise<void> {
+  const handle = await on.open(name, 'r');
   try {
     await handle.sync();
   } finally {
