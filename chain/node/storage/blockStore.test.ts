@@ -11,7 +11,7 @@ import { leafHash } from '../../../receipts/merkle/treeHash.js';
 import { temporaryDirectory } from '../testing/temporaryDirectory.js';
 import { testBlock, testHeader } from '../testing/testBlocks.js';
 import { BlockStore, reasonOfCommit, type GenesisContent } from './blockStore.js';
-import { markOpening } from './storeProbe.js';
+import { markOpening, refuseDamagedStore } from './storeProbe.js';
 
 const genesis: GenesisContent = {
   chainId: 'test-chain',
@@ -139,6 +139,22 @@ describe('BlockStore', () => {
     await expect(BlockStore.open(directory, genesis)).rejects.toMatchObject({ code: 'CorruptStore', message: expect.stringContaining(directory) });
     expect(readFileSync(file)).toEqual(bytes);
   }, 30_000);
+
+  it('is not taken for damaged after a start that died, however long it takes to read', async () => {
+    const directory = temporaryDirectory();
+    await (await filled(directory)).close();
+    markOpening(directory);
+    expect(() => refuseDamagedStore(directory, 1)).not.toThrow();
+  });
+
+  it('is made where the first start died before anything was written', async () => {
+    const directory = temporaryDirectory();
+    markOpening(directory);
+    writeFileSync(path.join(directory, 'data.mdb'), '');
+    const store = await filled(directory);
+    expect(store.height).toBe(3);
+    await store.close();
+  });
 
   it('drops old bodies and receipts, and keeps what proves the others', async () => {
     const directory = temporaryDirectory();

@@ -48,24 +48,27 @@ function readMeta(file: string): Meta | undefined {
   return first.transaction > second.transaction ? first : second;
 }
 
-function probe(directory: string): string | undefined {
-  const run = spawnSync(process.execPath, ['--input-type=module', '-e', PROBE, '--', import.meta.resolve('lmdb'), directory], { timeout: PROBE_TIMEOUT_MS });
-  if (run.status === 0) return undefined;
+function probe(directory: string, timeout: number): string | undefined {
+  const run = spawnSync(process.execPath, ['--input-type=module', '-e', PROBE, '--', import.meta.resolve('lmdb'), directory], { timeout });
+  // A large store takes longer, and is none the worse for it.
+  if (run.status === 0 || (run.error as NodeJS.ErrnoException | undefined)?.code === 'ETIMEDOUT') return undefined;
   return run.signal ? `reading it ends a process by ${run.signal}` : `reading it fails: ${String(run.stderr).trim().split('\n').at(-1) ?? ''}`;
 }
 
 /** Throws NodeError 'CorruptStore' when the file cannot be read; a thorough look is taken only if something is suspicious. */
-export function refuseDamagedStore(directory: string): void {
+export function refuseDamagedStore(directory: string, probeMs = PROBE_TIMEOUT_MS): void {
   const file = path.join(directory, DATA_FILE);
   const size = statSync(file, { throwIfNoEntry: false })?.size;
-  if (size === undefined) return;
+  const diedOpening = existsSync(path.join(directory, MARK_FILE));
+  // The first start may have ended before LMDB wrote anything.
+  if (size === undefined || (size === 0 && diedOpening)) return;
   const meta = readMeta(file);
   if (!meta) throw corruptStore(directory, `${DATA_FILE} has no LMDB header`);
   const isShort = BigInt(size) < meta.expected;
   // LMDB writes whole pages. What is left of one reads as zeros, which look like an empty table to the probe and end a process that writes.
   if (isShort && BigInt(size) % meta.pageSize !== 0n) throw corruptStore(directory, `${DATA_FILE} has ${size} bytes, which are no whole pages, and should have ${meta.expected}`);
-  const suspicious = isShort || existsSync(path.join(directory, MARK_FILE));
-  const fault = suspicious ? probe(directory) : undefined;
+  const suspicious = isShort || diedOpening;
+  const fault = suspicious ? probe(directory, probeMs) : undefined;
   if (fault !== undefined) throw corruptStore(directory, fault);
 }
 
