@@ -10,16 +10,18 @@ import type { Timing } from './timing.js';
 
 const GRACE_MS = 150;
 const BATCH = 500;
+/** A program that was away for months would read millions of headers before it is of any use. */
+const MOST_FOLLOWED = 5_000;
 const MAX_PAUSE_MS = 1_000;
 
-/** Starts the chain at the latest block. With an earlier head, every header since is checked to follow it, where validators have them. Throws ChainError. */
+/** Starts the chain at the latest block. With an earlier head, every header since is checked to follow it, where they are few and validators have them. Throws ChainError. */
 export async function startAtLatest(chain: HeaderChain, validators: Validators, timing: Timing, earlier?: CertifiedHeader): Promise<void> {
   const deadline = Date.now() + timing.startMs;
   // Before one validator's word counts: who does not know that a set has left would take its certificates for later blocks, and for steps to anybody.
   chain.sets.learn(await patiently(validators, timing, deadline, () => vouchedSteps(validators, chain.sets, { timeoutMs: timing.requestMs, graceMs: GRACE_MS })));
   if (earlier) await startAtEarlier(chain, validators, timing, earlier);
   const latest = await patiently(validators, timing, deadline, () => latestHeader(chain, validators, timing, earlier?.header.height ?? 1));
-  if (!earlier) chain.startAt(latest);
+  if (!earlier || latest.header.height - earlier.header.height > MOST_FOLLOWED) chain.startAt(latest);
   while (chain.head.height < latest.header.height) {
     try {
       chain.extendBy(await headersAfter(chain, validators, timing));

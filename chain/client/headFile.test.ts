@@ -53,6 +53,13 @@ describe('a saved head', () => {
     expect((await network.startedClient({ headFile })).head().height).toBe(23);
   });
 
+  it('is left for the latest after thousands of blocks', async () => {
+    await savedAt(3);
+    for (let i = 0; i < 5_001; i++) network.chain.commit();
+    expect((await network.startedClient({ headFile })).head().height).toBe(5_004);
+    expect(network.validators.flatMap(({ requests }) => requests).filter((request) => request.startsWith('GET /v1/headers?from=4&'))).toEqual([]);
+  }, 120_000);
+
   it('cannot be gone back behind', async () => {
     await savedAt(5);
     for (const validator of network.validators) validator.frozenAt = 2;
