@@ -39,11 +39,14 @@ it('finds out who wrote it', async () => {
 });
 
 it.each([
-  [false, 'r'],
-  [true, 'no validator'],
-])('is sent again while no validator answers, unless it gives up (%s)', async (givesUp, result) => {
-  const submit = vi.fn().mockRejectedValueOnce(new ChainError('Unreachable', 'no validator')).mockResolvedValue({ receiptId: 'r' });
-  const context = { client: { submit, policySet: () => aPolicySet() }, now: () => 1 } as unknown as Parameters<typeof recordTampering>[0];
-  const tampering: Tampering = { kind: 'ValidatingWebhookConfiguration', operation: 'DELETE', hooks: ['admission'], object: { kind: 'ValidatingWebhookConfiguration', metadata: { name: CONFIGURATION } } };
-  expect(await recordTampering(context, tampering, () => givesUp).catch((error: Error) => error.message)).toBe(result);
+  [false, 2],
+  [true, 1],
+])('is sent again when validators answer again, unless it gives up (%s)', async (givesUp, times) => {
+  const away = new ChainError('Unreachable', 'no validator');
+  const submit = vi.fn().mockRejectedValueOnce(away).mockResolvedValue({});
+  const receiptsFor = vi.fn().mockRejectedValueOnce(away).mockResolvedValue([]);
+  const context = { client: { submit, receiptsFor, policySet: () => aPolicySet() }, now: () => 1 } as unknown as Parameters<typeof recordTampering>[0];
+  const kind = 'ValidatingWebhookConfiguration';
+  const failure = await recordTampering(context, { kind, operation: 'DELETE', hooks: ['admission'], object: { kind, metadata: { name: CONFIGURATION } } }, () => givesUp).catch((error: unknown) => error);
+  expect([failure, submit.mock.calls.length, receiptsFor.mock.calls.length]).toEqual(givesUp ? [away, times, 0] : [undefined, times, 2]);
 });

@@ -1,5 +1,7 @@
 // Sees when somebody changes or deletes this program's webhook configurations, which admission itself never is asked about: puts them right at once and leaves a receipt.
+import { randomUUID } from 'node:crypto';
 import { ChainError } from '../chain/client/chainError.js';
+import { hasReceipt } from '../chain/client/hasReceipt.js';
 import { untilReached } from '../chain/client/untilReached.js';
 import { Informer, type InformerMetrics } from '../kube/informer.js';
 import type { KubeApi } from '../kube/kubeApi.js';
@@ -46,19 +48,22 @@ export function tamperingFacts({ kind, operation, object, hooks }: Tampering, ti
     workload: null,
     data: null,
     pod: null,
-    guards: [guard('ConfigurationTampered', `${kind} ${CONFIGURATION} ${did}, so that requests could pass unasked; it was put right`, CURE)],
+    guards: [guard('ConfigurationTampered', `${kind} ${CONFIGURATION} ${did}, so that requests could pass unasked`, CURE)],
   };
 }
 
-/** Resolves with the receipt's id. Nothing else tells of it once it is put right, so it is sent until validators take it; rejects with ChainError when they refuse it, or it `givesUp`. */
-export async function recordTampering({ client, now }: Pick<CheckContext, 'client' | 'now'>, tampering: Tampering, givesUp: () => boolean): Promise<string> {
-  let receiptId = '';
+/** Nothing else tells of it once it is put right, so its receipt is asked for until validators take that; rejects with ChainError when they refuse it, or it `givesUp`. */
+export async function recordTampering({ client, now }: Pick<CheckContext, 'client' | 'now'>, tampering: Tampering, givesUp: () => boolean): Promise<void> {
+  const operationId = randomUUID();
+  let isAgain = false;
   const send = async (): Promise<void> => {
     const facts = tamperingFacts(tampering, now());
-    ({ receiptId } = await client.submit('admission.verdict', { facts, verdict: evaluate(client.policySet(), facts) }));
+    // Which also waits until enough of them answer: one alone would store every try.
+    if (isAgain && (await hasReceipt(client, facts.object, operationId))) return;
+    isAgain = true;
+    await client.submit('admission.verdict', { facts, verdict: evaluate(client.policySet(), facts) }, { operationId });
   };
   await untilReached(send, { isFinal: (error) => !(error instanceof ChainError && error.code === 'Unreachable') || givesUp(), tell: () => undefined });
-  return receiptId;
 }
 
 export interface ConfigurationWatch {

@@ -127,6 +127,19 @@ describe('behind a Service', () => {
     }
   });
 
+  it('sees the one hook whose bundle has its authority no more, or not so that it can be read', async () => {
+    const now = new Date();
+    const [mine, other] = await Promise.all([now, now].map(async (made) => (await makeAuthority(made)).certificate));
+    const wanted = watchedConfigurations({ at, authority: mine! }, {}, mine).at(-1)!;
+    const live = webhookConfigurations({ at, authority: unitedAuthorities(other!, mine!, now) }).at(-1)!;
+    expect(tamperedHooks(wanted, live)).toEqual([]);
+    const hook = live.webhooks!.find(({ name }) => name.startsWith('control-plane'))!;
+    for (const bundle of ['', other!, `#${mine!}\n`]) {
+      Object.assign(hook['clientConfig']!, { caBundle: Buffer.from(bundle).toString('base64') });
+      expect(tamperedHooks(wanted, live)).toEqual([hook.name]);
+    }
+  });
+
   it('keeps the authorities of other replicas while they are valid, whoever writes last', async () => {
     const now = new Date();
     const day = 86_400_000;

@@ -161,10 +161,10 @@ export function webhookConfigurations(reachable: Reachable, known: Known = {}): 
 /**
  * Server-side apply; where somebody added to our own hooks, which applying does not take away, they are replaced. Behind a Service each
  * replica has an authority of its own, whose key never leaves it: each adds its own to those that are registered. Rejects with 409 when
- * another replica wrote meanwhile; the caller tries again.
+ * others write meanwhile again and again.
  */
 export async function register(api: KubeApi, reachable: Reachable, known: Known = {}, now: Date = new Date()): Promise<void> {
-  for (const own of webhookConfigurations(reachable, known)) {
+  const write = async (own: Hooked): Promise<true> => {
     const shared = typeof reachable.at === 'string' ? undefined : await registered(api, own);
     const authority = shared ? unitedAuthorities(reachable.authority, shared.authority, now) : reachable.authority;
     const wanted = webhookConfigurations({ ...reachable, authority }, known).find(({ kind }) => kind === own.kind)!;
@@ -172,14 +172,21 @@ export async function register(api: KubeApi, reachable: Reachable, known: Known 
     // Refused where somebody added what contradicts ours, as another address beside it.
     const live = (await orNothing(422, apply(api, sent))) ?? (await api.get<Hooked>(locationOf(own)));
     if (tamperedHooks(wanted, live).length > 0) await api.replace(locationOf(live), mended(wanted, live), { fieldManager: FIELD_MANAGER });
+    return true;
+  };
+  for (const own of webhookConfigurations(reachable, known)) {
+    // All replicas put it right at the same moment, and one comes first each time.
+    let isWritten;
+    for (let tries = 1; !isWritten && tries < MAX_AUTHORITIES; tries++) isWritten = await orNothing(409, write(own));
+    if (!isWritten) await write(own);
   }
 }
 
-/** What is watched for changes by others. Behind a Service the bundle is every replica's to add to: what else is in it is put right by upkeep. */
-export function watchedConfigurations(reachable: Reachable, known: Known): Hooked[] {
+/** What is watched for changes by others. Behind a Service the bundle is every replica's to add to, but nobody's to take the authority out of that this one has `registered`. */
+export function watchedConfigurations(reachable: Reachable, known: Known, registered = ''): Hooked[] {
   const all = webhookConfigurations(reachable, known);
   if (typeof reachable.at === 'string') return all;
-  return all.map((one) => ({ ...one, webhooks: one.webhooks!.map((hook) => ({ ...hook, clientConfig: { service: (hook['clientConfig'] as { service: object }).service } })) }));
+  return all.map((one) => ({ ...one, trusts: certificatesIn(registered), webhooks: one.webhooks!.map((hook) => ({ ...hook, clientConfig: { service: (hook['clientConfig'] as { service: object }).service } })) }));
 }
 
 interface Registered {

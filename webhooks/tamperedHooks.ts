@@ -6,6 +6,8 @@ import type { OwnObject } from './ownObjects.js';
 export interface Hooked extends OwnObject {
   metadata: ObjectMeta & { managedFields?: { manager?: string; time?: string }[] };
   webhooks?: ({ name: string } & Record<string, unknown>)[];
+  /** Of one that is only compared: certificates, as PEM, that the bundle of each hook has. Where the API server may pass over a hook that fails, one that it does not trust is as good as none. */
+  trusts?: string[];
 }
 
 /** What decides whether a request is asked about: here an addition opens as much as a change. */
@@ -25,13 +27,18 @@ function isAsWanted(wanted: Record<string, unknown>, live: Record<string, unknow
   return open && holds(wanted, live);
 }
 
+function hasAll(certificates: readonly string[], hook: Record<string, unknown>): boolean {
+  const bundle = Buffer.from((hook['clientConfig'] as { caBundle?: string } | undefined)?.caBundle ?? '', 'base64').toString('utf8');
+  return certificates.every((pem) => `\n${bundle}`.includes(`\n${pem}`));
+}
+
 /** By name; all of them when the object is gone. */
 export function tamperedHooks(wanted: Hooked, live: Hooked | undefined): string[] {
   const found = new Map((live?.webhooks ?? []).map((hook) => [hook.name, hook]));
   return (wanted.webhooks ?? [])
     .filter((hook) => {
       const there = found.get(hook.name);
-      return !there || !isAsWanted(hook, there);
+      return !there || !isAsWanted(hook, there) || !hasAll(wanted.trusts ?? [], there);
     })
     .map(({ name }) => name);
 }

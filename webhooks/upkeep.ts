@@ -42,6 +42,8 @@ export interface UpkeepParts {
 export class Upkeep {
   readonly #configurations: ConfigurationWatch;
   #unrecorded = 0;
+  /** The authority that was registered last: a renewed one is missing for a moment by nobody's fault. */
+  #registered = '';
 
   /** `serving`: what the server began with. */
   constructor(
@@ -51,7 +53,7 @@ export class Upkeep {
     const { api, config, metrics, logger } = parts;
     const wanted = () => {
       const at = addressIn(config);
-      return at === undefined ? [] : watchedConfigurations({ at, authority: this.serving.authority }, this.#known);
+      return at === undefined ? [] : watchedConfigurations({ at, authority: this.serving.authority }, this.#known, this.#registered);
     };
     this.#configurations = watchConfigurations(api, wanted, (tampering) => this.#putRight(tampering), logger, metrics);
   }
@@ -114,7 +116,10 @@ export class Upkeep {
     const { config, api, context, logger } = this.parts;
     const at = addressIn(config);
     if (at === undefined) return;
-    await register(api, { at, authority: this.serving.authority }, this.#known);
+    const { authority } = this.serving;
+    if (authority !== this.#registered) this.#registered = '';
+    await register(api, { at, authority }, this.#known);
+    this.#registered = authority;
     await registerIdentityPolicy(api, identityPolicies(context.client.policySet())).catch((error: unknown) =>
       logger.warn('the API server was not given what it can write into pods itself; each is asked about here instead', { code: 'IdentityPolicyFailed', reason: reasonOf(error) }),
     );
@@ -125,14 +130,11 @@ export class Upkeep {
     const { context, metrics, logger } = this.parts;
     const { kind, hooks } = tampering;
     metrics.tampered.inc({ kind });
+    logger.error(`${kind} was changed by somebody else`, { code: 'ConfigurationTampered', hooks });
     // Neither waits for the other.
     void this.#register().catch((error: unknown) => logger.error('a changed configuration could not be put right; upkeep tries again', { code: 'UpkeepFailed', reason: reasonOf(error) }));
     this.#unrecorded += 1;
-    const recorded = await recordTampering(context, tampering, () => this.#unrecorded > MOST_UNRECORDED).then(
-      (receiptId) => ({ receiptId }),
-      (error: unknown) => ({ noReceipt: reasonOf(error) }),
-    );
+    await recordTampering(context, tampering, () => this.#unrecorded > MOST_UNRECORDED).catch((error: unknown) => logger.error('a changed configuration gets no receipt', { code: 'UpkeepFailed', reason: reasonOf(error) }));
     this.#unrecorded -= 1;
-    logger.error(`${kind} was changed by somebody else`, { code: 'ConfigurationTampered', hooks, ...recorded });
   }
 }
