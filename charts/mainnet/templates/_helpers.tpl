@@ -243,10 +243,10 @@ podAntiAffinity:
   configMap: { name: {{ include "mainnet.name" . }}-settings }
 {{- end }}
 
-{{/* {root, component, args, settings}: the spec of a Job that runs one bpci command under its own account; settings: whether it reads those of the chart */}}
+{{/* {root, component, args, settings, once}: the spec of a Job that runs one bpci command under its own account; settings: whether it reads those of the chart; once: a failure stands, with its log */}}
 {{- define "mainnet.job" -}}
 {{- $name := include "mainnet.name" .root -}}
-backoffLimit: 3
+backoffLimit: {{ if .once }}0{{ else }}3{{ end }}
 template:
   metadata:
     labels:
@@ -256,7 +256,7 @@ template:
     annotations: {{- toYaml . | nindent 6 }}
     {{- end }}
   spec:
-    restartPolicy: OnFailure
+    restartPolicy: {{ if .once }}Never{{ else }}OnFailure{{ end }}
     serviceAccountName: {{ $name }}-{{ .component }}
     automountServiceAccountToken: true
     enableServiceLinks: false

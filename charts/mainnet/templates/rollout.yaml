@@ -1,15 +1,13 @@
 {{- $name := include "mainnet.name" . }}
 {{- $validators := printf "%s-validator" $name }}
 {{- $hook := dict "helm.sh/hook" "post-upgrade,post-rollback" "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded" }}
-{{- $first := merge (dict "helm.sh/hook-weight" "-5") $hook }}
-# After an upgrade: validators are replaced one at a time, each when all others are ready. It and its rights exist only while it runs.
+# After an upgrade: validators are replaced one at a time, each when all others are ready. Its rights are no hooks: Helm would take them away when its timeout ends.
 apiVersion: v1
 kind: ServiceAccount
 metadata:
   name: {{ $name }}-rollout
   namespace: {{ .Release.Namespace }}
   labels: {{- include "mainnet.labels" . | nindent 4 }}
-  annotations: {{- toYaml $first | nindent 4 }}
 automountServiceAccountToken: false
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -18,7 +16,6 @@ metadata:
   name: {{ $name }}-rollout
   namespace: {{ .Release.Namespace }}
   labels: {{- include "mainnet.labels" . | nindent 4 }}
-  annotations: {{- toYaml $first | nindent 4 }}
 rules:
   - apiGroups: [apps]
     resources: [statefulsets]
@@ -41,7 +38,6 @@ metadata:
   name: {{ $name }}-rollout
   namespace: {{ .Release.Namespace }}
   labels: {{- include "mainnet.labels" . | nindent 4 }}
-  annotations: {{- toYaml $first | nindent 4 }}
 roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ $name }}-rollout }
 subjects:
   - { kind: ServiceAccount, name: {{ $name }}-rollout, namespace: {{ .Release.Namespace }} }
@@ -56,4 +52,4 @@ metadata:
     app.kubernetes.io/component: rollout
   annotations: {{- toYaml $hook | nindent 4 }}
 spec:
-  {{- include "mainnet.job" (dict "root" . "component" "rollout" "args" (list "cluster" "rollout" (printf "--stateful-set=%s/%s" .Release.Namespace $validators))) | nindent 2 }}
+  {{- include "mainnet.job" (dict "root" . "component" "rollout" "once" true "args" (list "cluster" "rollout" (printf "--stateful-set=%s/%s" .Release.Namespace $validators))) | nindent 2 }}

@@ -146,6 +146,21 @@ describe('a member', () => {
     expect(loadNodeConfig(path.join(folder, 'lost')).name).toBe(`v-0-${key.slice(0, 8)}`);
   });
 
+  it('whose volume was lost does so too if it came after the genesis; one whose name is free starts at once', async () => {
+    const genesis = assembleGenesis(settings, identities, generateEd25519());
+    let value: string | null = null;
+    const { port, close } = await answering(() => ({ value, steps: [{ set: { validators: [{ ...genesis.validatorSet.validators[0], address: 'v-7' }] } }] }));
+    const here = { ...settings, ports: { ...settings.ports, api: port }, validators: settings.validators.map(({ name }) => ({ name, host: '127.0.0.1' })) };
+    expect(await (await openHome(path.join(folder, 'newcomer'), 'validator', 'v-8', here)).accept(genesis)).toMatch(/^v-8 is not in the genesis/);
+    const home = await openHome(path.join(folder, 'lost-later'), 'validator', 'v-7', here);
+    await expect(home.accept(genesis)).rejects.toThrow('the validator set names another key for v-7');
+    value = JSON.stringify({ name: 'any', roles: ['validator'] });
+    await home.accept(genesis);
+    close();
+    await home.accept(genesis);
+    expect(loadNodeConfig(path.join(folder, 'lost-later')).name).toBe(`v-7-${home.identity.ed25519PublicKey.slice(0, 8)}`);
+  });
+
   it('takes its own, with the same key at every start, and can start from it', async () => {
     const genesis = assembleGenesis(settings, identities, generateEd25519());
     for (const home of homes.values()) await home.accept(genesis);

@@ -10,6 +10,7 @@ import { leave } from './leave.js';
 import { publishedGenesis, type Place } from './publication.js';
 import { rollOut } from './rollout.js';
 import { readSettings } from './settings.js';
+import { untilAnswered } from './untilAnswered.js';
 
 interface CeremonyFlags {
   settings: string;
@@ -61,7 +62,7 @@ export function addClusterCommands(program: Command, print: (line: string) => vo
     });
   ceremony('genesis', 'collect the public identities of all members, sign the genesis and publish it once').action(async (flags: CeremonyFlags) => {
     const api = kubeApiFor(flags.kubeconfig);
-    await conduct({ settings: readSettings(flags.settings), api, place: flags.configMap, print, timeoutMs: flags.timeout }).finally(() => api.close());
+    await untilAnswered(() => conduct({ settings: readSettings(flags.settings), api, place: flags.configMap, print, timeoutMs: flags.timeout }), print).finally(() => api.close());
   });
   ceremony('check', 'that every validator answers on the published genesis and the chain moves').action(async (flags: CeremonyFlags) => {
     const settings = readSettings(flags.settings);
@@ -86,6 +87,6 @@ export function addClusterCommands(program: Command, print: (line: string) => vo
     .option('--release <namespace/name>', 'Helm release whose genesis Jobs are removed, also those of earlier revisions', place)
     .action(async (flags: { kubeconfig?: string; binding?: string[]; release?: Place }) => {
       const api = kubeApiFor(flags.kubeconfig);
-      await leave(api, { bindings: flags.binding, release: flags.release }, print).finally(() => api.close());
+      await untilAnswered(() => leave(api, { bindings: flags.binding, release: flags.release }, print), print).finally(() => api.close());
     });
 }

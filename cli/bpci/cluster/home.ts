@@ -2,10 +2,12 @@
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { generateEd25519, type Ed25519KeyPair } from '../../../crypto/ed25519.js';
+import { STEPS_PATH } from '../../../chain/client/answers.js';
 import { homeFiles, type NodeFile } from '../../../chain/node/config.js';
 import { createFile, disk, makeDirectory, replaceFile } from '../../../chain/node/storage/durableFile.js';
 import { encodeKeyFile, generateValidatorKeys, loadAccountKeys, loadValidatorKeys, type ValidatorKeys } from '../../../chain/node/validatorKeys.js';
 import { stateKeys, type AccountRecord, type Genesis } from '../../../chain/types.js';
+import type { SetStep } from '../../../receipts/types.js';
 import { CliError } from '../cliError.js';
 import { jsonBytes } from '../jsonFile.js';
 import { ask } from '../validatorApi.js';
@@ -63,13 +65,16 @@ async function validatorHome(directory: string, name: string, settings: ClusterS
       const { validators } = genesis.validatorSet;
       const { publicKey } = keys.ed25519;
       const listed = validators.find(({ address }) => address === name);
-      const isReplaced = listed !== undefined && !own(listed);
       // Once it was let in, it starts without the others.
-      if (isReplaced && !existsSync(files.config) && !(await accountSince(settings, publicKey))) {
-        throw new CliError(`the genesis names another key for ${name} than this volume holds (${publicKey}); restore the volume that took part in the ceremony, or have this key taken in as a new validator (docs/operations/lost-keys.md#a-validators-key)`, 1);
+      const isNew = !existsSync(files.config);
+      const holder = listed ?? (isNew ? await memberSince(settings, name) : undefined);
+      // The name stays with the lost key.
+      const another = `${name}-${publicKey.slice(0, 8)}`;
+      const isReplaced = holder ? !own(holder) : !isNew && (JSON.parse(readFileSync(files.config, 'utf8')) as NodeFile).name === another;
+      if (isReplaced && isNew && !(await accountSince(settings, publicKey))) {
+        throw new CliError(`${listed ? 'the genesis' : 'the validator set'} names another key for ${name} than this volume holds (${publicKey}); restore the volume that held its key before, or have this key taken in as a new validator (docs/operations/lost-keys.md#a-validators-key)`, 1);
       }
-      // The name in the genesis stays with the lost key.
-      const called = isReplaced ? `${name}-${publicKey.slice(0, 8)}` : name;
+      const called = isReplaced ? another : name;
       await replaceFile(disk, files.config, jsonBytes(nodeFile(called, genesis, settings)), 0o644);
       const left = validators.filter(({ address }) => !settings.validators.some((one) => one.name === address)).map(({ address }) => address);
       const said = listed && !isReplaced ? `${name} is validator ${validators.indexOf(listed)} of ${validators.length}` : `${called} is not in the genesis: it follows the chain until the validators take it into their set`;
@@ -100,6 +105,12 @@ async function accountSince(settings: ClusterSettings, publicKey: string): Promi
   const answers = await Promise.all(endpointsOf(settings).map(({ url }) => ask<{ value: string | null }>(url, record).catch(() => ({ value: null }))));
   const found = answers.find(({ value }) => value !== null)?.value;
   return found ? (JSON.parse(found) as AccountRecord) : undefined;
+}
+
+/** Who has this name in the set that came last, if any came after that of the genesis. */
+async function memberSince(settings: ClusterSettings, name: string): Promise<SetStep['set']['validators'][number] | undefined> {
+  const answers = await Promise.all(endpointsOf(settings).map(({ url }) => ask<{ steps?: SetStep[] }>(url, STEPS_PATH).then(({ steps = [] }) => steps, () => [])));
+  return answers.toSorted((a, b) => b.length - a.length)[0]?.at(-1)?.set.validators.find(({ address }) => address === name);
 }
 
 /** Where the validators of the genesis are reached is the settings' to say, at every start: an address is no identity. One that they leave out has left the set, and nobody dials it. */

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { KubeApi } from '../../../kube/kubeApi.js';
+import { KubeError } from '../../../kube/kubeError.js';
 import type { Pod } from '../../../kube/kubeObject.js';
 import { nextStep, rollOut, type StatefulSet } from './rollout.js';
 
@@ -60,6 +61,12 @@ describe('a rollout', () => {
   it('replaces what is old and ends', async () => {
     await rollOut(cluster(true), { namespace: 'enc', name: 'v' }, options);
     expect(said).toEqual(['v-0 is replaced', 'every pod of v is up to date']);
+  });
+
+  it('goes on after a deletion whose answer was lost, and still waits for that pod', async () => {
+    const api = cluster(false);
+    const lost = { ...api, delete: (path: string, body: unknown) => api.delete(path, body).then(() => Promise.reject(new KubeError('Unreachable', 0, 'no answer'))) };
+    await expect(rollOut(lost, { namespace: 'enc', name: 'v' }, { ...options, timeoutMs: 500 })).rejects.toThrow(/waits for v-0 to be ready/);
   });
 
   it('says what it waited for in vain', async () => {

@@ -2,9 +2,11 @@
 // Kubernetes would replace all at once that are not ready (Parallel, from 1.37 on), also those that only wait for the others.
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { KubeApi } from '../../../kube/kubeApi.js';
+import { isDeclined, isKubeError } from '../../../kube/kubeError.js';
 import { isReady, RESOURCES, type KubeList, type KubeObject, type Pod } from '../../../kube/kubeObject.js';
 import { CliError } from '../cliError.js';
 import type { Place } from './publication.js';
+import { untilAnswered } from './untilAnswered.js';
 
 const LOOK_EVERY_MS = 1_000;
 
@@ -36,23 +38,32 @@ export function nextStep({ metadata, spec, status }: StatefulSet, pods: readonly
   return isReady(next) && (status.availableReplicas ?? 0) < spec.replicas ? { waitFor: 'all to stay ready for a while' } : { replace: next };
 }
 
+/** False for what the next look at the pods puts right; anything else is thrown. */
+function passing(error: unknown): false {
+  if (isDeclined(error) && !isKubeError(error, 'NotFound', 'Conflict')) throw error;
+  return false;
+}
+
 /** Resolves when every pod is of the newest template; can be repeated. Rejects with CliError when the next may not be replaced for `timeoutMs`. */
 export async function rollOut(api: KubeApi, { namespace, name }: Place, { timeoutMs, print }: { timeoutMs: number; print: (line: string) => void }): Promise<void> {
   let deadline = Date.now() + timeoutMs;
   let last: string | undefined;
   let said = '';
   for (;;) {
-    const set = await api.get<StatefulSet>(`/apis/apps/v1/namespaces/${namespace}/statefulsets/${name}`);
+    const set = await untilAnswered(() => api.get<StatefulSet>(`/apis/apps/v1/namespaces/${namespace}/statefulsets/${name}`), print);
     const labelSelector = Object.entries(set.spec.selector.matchLabels).map(([key, value]) => `${key}=${value}`).join();
-    const { items } = await api.get<KubeList<Pod>>(`/api/v1/namespaces/${namespace}/pods`, { labelSelector });
+    const { items } = await untilAnswered(() => api.get<KubeList<Pod>>(`/api/v1/namespaces/${namespace}/pods`, { labelSelector }), print);
     const step = nextStep(set, items, last);
     if (step === 'done') return print(`every pod of ${name} is up to date`);
     if ('replace' in step) {
       const { name: pod, uid } = step.replace.metadata;
-      await api.delete(RESOURCES.Pod.path(pod, namespace), { preconditions: { uid } });
+      // Not tried again as it is: by then another may be missing.
+      const isDeleted = await api.delete(RESOURCES.Pod.path(pod, namespace), { preconditions: { uid } }).then(() => true, passing);
       last = pod;
-      deadline = Date.now() + timeoutMs;
-      print(`${pod} is replaced`);
+      if (isDeleted) {
+        deadline = Date.now() + timeoutMs;
+        print(`${pod} is replaced`);
+      } else if (Date.now() > deadline) throw new CliError(`the API server does not delete pod ${pod}; the update of ${name} goes on with the next helm upgrade`, 1);
     } else if (Date.now() > deadline) {
       throw new CliError(`the update of ${name} waits for ${step.waitFor}: see kubectl -n ${namespace} describe pod; it goes on with the next helm upgrade`, 1);
     } else if (step.waitFor !== said) print(`waiting for ${(said = step.waitFor)}`);
