@@ -168,6 +168,7 @@ export class Operator {
     clearTimeout(this.#firstSweep);
     clearInterval(this.#sweeping);
     clearInterval(this.#listening);
+    this.options.metrics.unheardNodes.set(0);
     this.#sampler.stop();
     this.#watch.stop();
     this.#feed.stop();
@@ -302,7 +303,9 @@ export class Operator {
       const node = this.#informers.nodes.get(name);
       return node !== undefined && reportOf(node).ready;
     };
-    for (const name of this.#lostNodes.silent(this.options.client.head().timestamp, isReady)) {
+    const now = this.options.client.head().timestamp;
+    this.options.metrics.unheardNodes.set(this.#lostNodes.unheard(now).filter(isReady).length);
+    for (const name of this.#lostNodes.silent(now, isReady)) {
       if (this.#declaring.has(name)) continue;
       this.#declaring.add(name);
       this.#chain
@@ -324,8 +327,9 @@ export class Operator {
   async #sweep(): Promise<void> {
     const { client, logger, books } = this.options;
     try {
-      const others = new Set(client.policySet().clusters.map(({ name }) => name).filter((name) => !this.#informers.encClusters.get(name)));
-      const missing = gonePods({ admissions: books.admissions.all(), others, exists: (uid) => this.#running.get(uid) !== undefined, now: client.head().timestamp });
+      const clusters = new Set(this.#informers.encClusters.list().map(({ metadata }) => metadata.name));
+      const isOrphan = (uid: string, cluster: string) => !client.policySet().clusters.some(({ name }) => name === cluster) && this.#informers.nodes.get(books.decisions.known(uid)?.targetNode ?? '') !== undefined;
+      const missing = gonePods({ admissions: books.admissions.all(), clusters, isOrphan, exists: (uid) => this.#running.get(uid) !== undefined, now: client.head().timestamp });
       const gone = await confirmedGone(this.options.api, missing);
       for (const uid of gone) this.#controllers.scheduler.queue.add(uid);
       if (gone.length > 0) logger.info('pods are gone that the ledger still counts', { pods: gone.length });

@@ -20,6 +20,7 @@ tests:
       - { series: 'enc_operator_leader{pod="operator-0"}', values: 1x10 0x170 }
       - { series: 'enc_operator_leader{pod="operator-1"}', values: 0x11 1x170 }
       - { series: enc_operator_hidden_pods_total, values: 0x180 }
+      - { series: enc_operator_unheard_nodes, values: 0x10 3x10 0x160 }
       - { series: 'enc_operator_passes_total{controller="NetworkPolicy",result="acted"}', values: 0+1x180 }
       - { series: 'enc_operator_passes_total{controller="NetworkPolicy",result="Conflict"}', values: 0x10 1x170 }
       - { series: 'enc_operator_passes_total{controller="Scheduler",result="NotAdmitted"}', values: 0+1x180 }
@@ -43,6 +44,7 @@ tests:
       - { series: enc_webhook_certificate_expiry_seconds, values: 2592000x19 86400x160 }
       - { series: 'enc_operator_leader{pod="operator-0"}', values: 1x19 0x160 }
       - { series: enc_operator_hidden_pods_total, values: 0x19 1x160 }
+      - { series: enc_operator_unheard_nodes, values: 0x19 3x160 }
       # Tried again once a minute.
       - { series: 'enc_operator_passes_total{controller="NetworkPolicy",result="Forbidden"}', values: _x20 1+0.5x160 }
     promql_expr_test:
@@ -59,6 +61,7 @@ tests:
           - { labels: '{alertname="ValidatorMissing"}', value: 15 }
           - { labels: '{alertname="VolumeFilling"}', value: 20 }
           - { labels: '{alertname="NetworkPolicyFailing"}', value: 20.5 }
+          - { labels: '{alertname="NodesUnheard"}', value: 25 }
           - { labels: '{alertname="PolicyViolations"}', value: 29.5 }
           - { labels: '{alertname="CertificateExpiry"}', value: 70 }
 

@@ -10,6 +10,8 @@ import { beatsOf, idOf, planOf, type EndpointFacts, type EndpointPlan } from './
 const EVERY_MS = 1_000;
 /** What the ledger refused is not sent again before. */
 const REFUSAL_STANDS_MS = 10_000;
+/** What got no answer while the chain stood still is executed later, and nobody tells. */
+const READ_EVERY_MS = 5 * 60_000;
 
 export interface EndpointSources extends Pick<EndpointFacts, 'isCommitted' | 'sign'> {
   chain: Pick<ChainWriter, 'send'>;
@@ -23,6 +25,7 @@ export interface EndpointSources extends Pick<EndpointFacts, 'isCommitted' | 'si
 export class EndpointBeats {
   /** Undefined: to be read. */
   #known: Map<string, ServiceEndpoint> | undefined;
+  #readAt = performance.now();
   readonly #refused = boundedCache<true>(4_096, { ttl: REFUSAL_STANDS_MS });
   #stopped = false;
   #looking = false;
@@ -70,6 +73,7 @@ export class EndpointBeats {
   }
 
   async #look(): Promise<void> {
+    if (performance.now() - this.#readAt > READ_EVERY_MS) [this.#known, this.#readAt] = [undefined, performance.now()];
     const known = (this.#known ??= await this.sources.onLedger());
     const { put, remove, silent } = this.#plan();
     await Promise.all(put.map((endpoint) => this.#put(known, endpoint)));

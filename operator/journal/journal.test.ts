@@ -161,6 +161,13 @@ describe('a deed that fails', () => {
     expect([told(), state.data]).toEqual([['cut b'], {}]);
   });
 
+  it('keeps those after it from being done where they depend on it', async () => {
+    const { state, leader } = world();
+    const { journal, cutting } = leader();
+    await journal.carryOut([cutting('a'), { ...cutting('b'), do: silence }, cutting('c')], 'until one fails');
+    expect([...state.cut]).toEqual(['a']);
+  });
+
   it.each([true, false])('without an answer is told if it was done (%s)', async (wasDone) => {
     const { state, leader, told } = world();
     const { journal, cutting } = leader();
@@ -173,7 +180,7 @@ describe('a deed that fails', () => {
   it('without an answer, and is tried until it succeeds, is told once', async () => {
     const { state, leader, told } = world();
     const { journal, cutting } = leader();
-    for (let attempt = 0; attempt < 3; attempt++) await journal.carryOut([{ ...cutting('a'), do: silence }]);
+    for (let attempt = 0; attempt < 3; attempt++) await journal.carryOut([{ ...cutting('a'), action: `try ${attempt}`, do: silence }]);
     await journal.carryOut([cutting('a')]);
     await minutes(1);
     expect([told(), state.data]).toEqual([['cut a'], {}]);

@@ -4,13 +4,13 @@ import { boundedCache } from '../../api/boundedCache.js';
 import { Gate } from '../../api/gate.js';
 import { settlesWithin } from '../../api/settlesWithin.js';
 import { ChainError } from '../../chain/client/chainError.js';
+import { hasReceipt } from '../../chain/client/hasReceipt.js';
 import { PASSING } from '../../chain/client/submitter.js';
 import type { ChainClient, FinalisedResult } from '../../chain/client/types.js';
 import { describeError } from '../../kube/describeError.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
 import { isDeclined } from '../../kube/kubeError.js';
 import { RESOURCES, within, type KubeObject } from '../../kube/kubeObject.js';
-import type { Statement } from '../../receipts/types.js';
 import type { ChainWriter } from '../ledger/chainWriter.js';
 import type { Logger } from '../runtime/logger.js';
 import { asKept, isLeft, reportOf, type Deed, type Report, type Trace } from './deed.js';
@@ -47,12 +47,10 @@ const AT_ONCE = 16;
 const WAIT_MS = 2_000;
 /** Longer than between two readings of the journal. */
 const REMEMBERED_MS = 10 * 60_000;
-/** Of an object's receipts, the latest: among them is the one that a former leader had no time to strike out. */
-const LOOKED_BACK = 32;
 
 /** After a timeout it will come into a block, and what is refused for good is refused again. */
 const isSettled = (error: unknown): boolean => error instanceof ChainError && (error.code === 'Timeout' || (error.code === 'Refused' && !PASSING.has(error.details.refusal?.code ?? '')));
-const sameness = ({ object, action }: Deed): string => JSON.stringify([object, action]);
+const sameness = ({ trace: { kind, namespace, name, uid, has } }: Deed): string => JSON.stringify([kind, namespace, name, uid, has]);
 
 export class Journal {
   /** Keys of the entries that a pass is busy with. */
@@ -61,7 +59,7 @@ export class Journal {
   readonly #owed = new Map<string, Entry>();
   /** Those of them with a report that the next leader will not find. */
   readonly #unstored = new Set<string>();
-  /** By deed, the entry that answers for it: one that is tried again leaves the same trace as the try before. */
+  /** By trace, the entry that answers for it: a deed that is tried again leaves the same as the try before. */
   readonly #latest = boundedCache<string>(10_000, { ttl: REMEMBERED_MS });
   readonly #rounds = new Gate(1);
   #again: NodeJS.Timeout | undefined;
@@ -69,14 +67,14 @@ export class Journal {
 
   constructor(private readonly sources: JournalSources) {}
 
-  /** In their order, each whatever became of the others. Never rejects. */
-  async carryOut<D extends Doable>(deeds: readonly D[]): Promise<Outcome<D>> {
+  /** In their order. Never rejects. */
+  async carryOut<D extends Doable>(deeds: readonly D[], how: 'each by itself' | 'until one fails' = 'each by itself'): Promise<Outcome<D>> {
     const outcome: Outcome<D> = { done: [], faults: new Map(), receipt: undefined };
     if (deeds.length === 0) return outcome;
     const id = randomUUID();
     this.#busy.add(id);
     await settlesWithin(this.#put(id, { deeds: asKept(deeds) }), WAIT_MS);
-    for (const deed of deeds) await this.#try(id, deed, outcome);
+    for (const deed of deeds) if (how === 'each by itself' || outcome.faults.size === 0) await this.#try(id, deed, outcome);
     if (outcome.done.length === 0) this.#strike(id);
     else outcome.receipt = this.#tell(id, reportOf(outcome.done));
     // The caller may fail before it waits for that.
@@ -161,9 +159,7 @@ export class Journal {
   }
 
   async #tellOnce(id: string, report: Report): Promise<void> {
-    const receipts = await this.sources.client.receiptsFor(report.object, LOOKED_BACK);
-    const isTold = receipts.some(({ envelope }) => (JSON.parse(Buffer.from(envelope.payload, 'base64').toString('utf8')) as Statement).predicate.operationId === id);
-    if (isTold) return this.#strike(id);
+    if (await hasReceipt(this.sources.client, report.object, id)) return this.#strike(id);
     const { transactionId } = await this.#tell(id, report);
     this.sources.logger.info(`reported afterwards: ${report.actions.join('; ')}`, { receiptId: transactionId });
   }

@@ -52,7 +52,8 @@ export class ServiceReconciler implements Reconciler {
     const decision = decide({ service, pods: podsIn(service.metadata.namespace), decided, believed, present, isCommitted, now: Date.now() });
     const changes = changedSlices(slicesOf(service, decision.targets), present);
     const reason = this.#reasonOf(key, decision);
-    const { faults, receipt } = await journal.carryOut(changes.map((slice) => this.#deedOf(service, slice, reason)));
+    // No slice is emptied before those in its place are there.
+    const { faults, receipt } = await journal.carryOut(changes.map((slice) => this.#deedOf(service, slice, reason)), 'until one fails');
     for (const fault of faults.values()) throw fault;
     await this.#tell(service, decision.faults);
     const againMs = decision.againMs ?? (decision.faults.length > 0 ? TELL_AGAIN_MS : undefined);

@@ -68,6 +68,11 @@ export class LostNodes {
     return returned;
   }
 
+  /** Nodes that have beaten and do so no more, lost or not. */
+  unheard(now: number): string[] {
+    return [...this.#beats].filter(([, { time }]) => now - time > NODE_SILENT_MS + MARGIN_MS).map(([name]) => name);
+  }
+
   /**
    * Nodes whose beats have ended, as of chain time `now`. One agent beats for all nodes of an account: while none of them is heard it is the agent that is away, as during an
    * upgrade, and they are there as long as the cluster says so. All their pods would be removed otherwise. One that is back has a round to name all of them.
@@ -75,8 +80,9 @@ export class LostNodes {
   silent(now: number, isReady: (node: string) => boolean = () => false): string[] {
     const latest = new Map<string, number>();
     for (const { time, account } of this.#beats.values()) latest.set(account, Math.max(time, latest.get(account) ?? 0));
-    const isLost = ([name, { time, account }]: [string, Beat]) =>
-      now - time > NODE_SILENT_MS + MARGIN_MS && !this.#lost.has(name) && (latest.get(account)! - Math.max(time, this.#beating.get(account)?.since ?? 0) > ROUND_MS || !isReady(name));
-    return [...this.#beats].filter(isLost).map(([name]) => name);
+    return this.unheard(now).filter((name) => {
+      const { time, account } = this.#beats.get(name)!;
+      return !this.#lost.has(name) && (latest.get(account)! - Math.max(time, this.#beating.get(account)?.since ?? 0) > ROUND_MS || !isReady(name));
+    });
   }
 }

@@ -76,6 +76,7 @@ export function createMetrics() {
       labelNames: ['code'],
       registers,
     }),
+    unheardNodes: new Gauge({ name: 'enc_operator_unheard_nodes', help: 'Nodes that are ready in the cluster, and whose heartbeats no longer reach the chain; as the leader sees it.', registers }),
     leader: new Gauge({ name: 'enc_operator_leader', help: '1 while this process holds the lease.', registers }),
     restarts: new Counter({
       name: 'enc_operator_watch_restarts_total',

@@ -65,7 +65,7 @@ describe('gonePods', () => {
     ['of a cluster that was removed', admission('gone', { cluster: 'old' }), ['gone']],
     ['of no cluster', admission('gone', { cluster: null }), []],
   ])('%s', (_name, facts, uids) => {
-    expect(gonePods({ admissions: [facts], others: new Set(['us']), exists: (uid) => uid === 'there', now: 100_000 }).map(({ uid }) => uid)).toEqual(uids);
+    expect(gonePods({ admissions: [facts], clusters: new Set(['eu']), isOrphan: (_uid, cluster) => cluster === 'old', exists: (uid) => uid === 'there', now: 100_000 }).map(({ uid }) => uid)).toEqual(uids);
   });
 });
 

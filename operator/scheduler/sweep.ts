@@ -12,8 +12,10 @@ const ASKED_AT_ONCE = 8;
 
 export interface SweepInput {
   admissions: Iterable<AdmissionFacts>;
-  /** EncClusters in force of other Kubernetes clusters, whose pods are not ours to judge. Those of one that was removed would be nobody's. */
-  others: ReadonlySet<string>;
+  /** EncClusters of this Kubernetes cluster; pods of others are not ours to judge. */
+  clusters: ReadonlySet<string>;
+  /** Whether a pod was placed on a node of this Kubernetes cluster, under an EncCluster that has been removed since. */
+  isOrphan: (uid: string, cluster: string) => boolean;
   exists: (uid: string) => boolean;
   /** Chain time, ms. */
   now: number;
@@ -21,11 +23,11 @@ export interface SweepInput {
 
 type Admitted = AdmissionFacts['object'];
 
-export function gonePods({ admissions, others, exists, now }: SweepInput): Admitted[] {
+export function gonePods({ admissions, clusters, isOrphan, exists, now }: SweepInput): Admitted[] {
   return [...admissions]
     .filter(
       ({ object, cluster, time }) =>
-        object.kind === 'Pod' && cluster !== null && !others.has(cluster) && now - time > GRACE_MS && !exists(object.uid),
+        object.kind === 'Pod' && cluster !== null && (clusters.has(cluster) || isOrphan(object.uid, cluster)) && now - time > GRACE_MS && !exists(object.uid),
     )
     .map(({ object }) => object);
 }

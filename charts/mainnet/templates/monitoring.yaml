@@ -59,6 +59,13 @@ spec:
           annotations:
             summary: No operator leads. Pods are admitted, but none is placed, and no change of a policy reaches the chain.
             runbook_url: {{ $runbooks }}/operator-missing.md
+        - alert: NodesUnheard
+          expr: max(enc_operator_unheard_nodes) > 0
+          for: 15m
+          labels: { severity: warning }
+          annotations:
+            summary: The chain gets no heartbeats of nodes that are ready. The node agent may be away, which costs stake.
+            runbook_url: {{ $runbooks }}/nodes-unheard.md
         - alert: VolumeFilling
           expr: bpci_volume_free_bytes / bpci_volume_size_bytes < 0.2
           for: 10m
