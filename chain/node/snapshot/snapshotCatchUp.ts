@@ -19,6 +19,8 @@ export const hasHistory = ({ height, bodiesFrom }: { height: number; bodiesFrom:
 
 export interface CatchUpHooks {
   height(): number;
+  /** It executes every block then, for as long as it gets any. */
+  keepsHistory(): boolean;
   known(): KnownSet;
   /** What this validator has cast at least. */
   votes(): number;
@@ -49,8 +51,6 @@ export class SnapshotCatchUp {
       files: { blocks: string; incoming: string };
       /** Blocks behind; 0 = never. */
       above: number;
-      /** It executes every block for as long as it gets any. */
-      keepsHistory?: boolean;
     },
     private readonly hooks: CatchUpHooks,
   ) {}
@@ -64,7 +64,7 @@ export class SnapshotCatchUp {
   learned(height: number): boolean {
     const { above } = this.options;
     if (this.#running || this.#stopped.signal.aborted || above === 0 || height - this.hooks.height() <= above) return this.running;
-    if (this.options.keepsHistory && !this.#isStuck()) return false;
+    if (this.hooks.keepsHistory() && !this.#isStuck()) return false;
     if (Date.now() >= this.#notBefore) this.#aloneUntil = Date.now() + ALONE_MS;
     else if (!this.#hasNewLink) return false;
     this.#hasNewLink = false;

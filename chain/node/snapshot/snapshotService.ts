@@ -51,12 +51,14 @@ export class SnapshotService {
       });
     }
     this.#catchUp = new SnapshotCatchUp(
-      { genesis, files, above: snapshotSyncAbove, keepsHistory: retainBlocks === undefined && hasHistory(chain.store, snapshotSyncAbove) },
+      { genesis, files, above: snapshotSyncAbove },
       {
         votes,
         changed,
         fatal,
         height: () => chain.height,
+        // Only who is at the head makes snapshots: one without any may have joined just now, and be needed for a quorum.
+        keepsHistory: () => retainBlocks === undefined && hasHistory(chain.store, snapshotSyncAbove) && (this.#newest > 0 || !this.#maker),
         known: () => chain.sets.at(-1)!,
         sources: () => hooks.peers().map(({ number, name }) => this.peers.source(number, name)),
         refused: ({ name }, reason) => logger.warn('a snapshot of a validator was refused', { code: 'SnapshotRefused', peer: name, reason }),
