@@ -140,6 +140,13 @@ describe('behind a Service', () => {
     }
   });
 
+  it('has room for every replica again after somebody filled the bundle', async () => {
+    const now = new Date();
+    const [a, b, later] = await Promise.all([now, now, new Date(now.getTime() + 86_400_000)].map(async (made) => (await makeAuthority(made)).certificate));
+    const filled = unitedAuthorities(a!, `${later!}\n`.repeat(63), now);
+    expect(unitedAuthorities(a!, unitedAuthorities(b!, filled, now), now)).toBe(unitedAuthorities(a!, b!, now));
+  });
+
   it('keeps the authorities of other replicas while they are valid, whoever writes last', async () => {
     const now = new Date();
     const day = 86_400_000;

@@ -158,6 +158,8 @@ export function webhookConfigurations(reachable: Reachable, known: Known = {}): 
   ];
 }
 
+const WRITES_AT_MOST = 8;
+
 /**
  * Server-side apply; where somebody added to our own hooks, which applying does not take away, they are replaced. Behind a Service each
  * replica has an authority of its own, whose key never leaves it: each adds its own to those that are registered. Rejects with 409 when
@@ -177,7 +179,7 @@ export async function register(api: KubeApi, reachable: Reachable, known: Known 
   for (const own of webhookConfigurations(reachable, known)) {
     // All replicas put it right at the same moment, and one comes first each time.
     let isWritten;
-    for (let tries = 1; !isWritten && tries < MAX_AUTHORITIES; tries++) isWritten = await orNothing(409, write(own));
+    for (let tries = 1; !isWritten && tries < WRITES_AT_MOST; tries++) isWritten = await orNothing(409, write(own));
     if (!isWritten) await write(own);
   }
 }
@@ -205,19 +207,15 @@ async function registered(api: KubeApi, own: Hooked): Promise<Registered> {
   return { authority: Buffer.from(bundle, 'base64').toString('utf8'), resourceVersion: live.resourceVersion };
 }
 
-const MAX_AUTHORITIES = 16;
+/** More than the chart may have replicas. */
+const MAX_AUTHORITIES = 64;
 
-/** The own certificates first, then those that others registered and that are still valid; the latest to expire are kept when there are too many. */
+/** The own certificates, and those that others registered and that are still valid. Of too many none is kept, and the replicas add theirs again: any choice could have them put out one another for good. */
 export function unitedAuthorities(own: string, others: string, now: Date): string {
   const mine = certificatesIn(own);
-  const valid = certificatesIn(others)
-    .filter((pem) => !mine.includes(pem))
-    .map((pem) => ({ pem, expires: endOfPem(pem) }))
-    .filter(({ expires }) => expires > now.getTime())
-    .toSorted((a, b) => b.expires - a.expires)
-    .slice(0, MAX_AUTHORITIES - mine.length);
+  const valid = certificatesIn(others).filter((pem) => !mine.includes(pem) && endOfPem(pem) > now.getTime());
   // In one order for every replica: otherwise each would write the same set anew.
-  return [...mine, ...valid.map(({ pem }) => pem)].toSorted().join('');
+  return [...mine, ...(mine.length + valid.length > MAX_AUTHORITIES ? [] : valid)].toSorted().join('');
 }
 
 /** ms since the epoch; of one that cannot be read, long ago. The API server passes over it: whoever added it is not to keep the configuration from being put right. */
