@@ -243,10 +243,16 @@ podAntiAffinity:
   configMap: { name: {{ include "mainnet.name" . }}-settings }
 {{- end }}
 
-{{/* {root, component, args, settings, once}: the spec of a Job that runs one bpci command under its own account; settings: whether it reads those of the chart; once: a failure stands, with its log */}}
+{{/* {root, component, args, settings, once}: the spec of a Job that runs one bpci command under its own account; settings: whether it reads those of the chart; once: exit code 2 is not tried again, and its log stays */}}
 {{- define "mainnet.job" -}}
 {{- $name := include "mainnet.name" .root -}}
-backoffLimit: {{ if .once }}0{{ else }}3{{ end }}
+backoffLimit: 3
+{{- if .once }}
+podFailurePolicy:
+  rules:
+    - action: FailJob
+      onExitCodes: { operator: In, values: [2] }
+{{- end }}
 template:
   metadata:
     labels:

@@ -154,6 +154,8 @@ describe('a member', () => {
     expect(await (await openHome(path.join(folder, 'newcomer'), 'validator', 'v-8', here)).accept(genesis)).toMatch(/^v-8 is not in the genesis/);
     const home = await openHome(path.join(folder, 'lost-later'), 'validator', 'v-7', here);
     await expect(home.accept(genesis)).rejects.toThrow('the validator set names another key for v-7');
+    const unanswered = await openHome(path.join(folder, 'lost-later'), 'validator', 'v-7', { ...here, ports: { ...here.ports, api: 1 } });
+    await expect(unanswered.accept(genesis)).rejects.toThrow('the validator set names another key for v-7');
     value = JSON.stringify({ name: 'any', roles: ['validator'] });
     await home.accept(genesis);
     close();

@@ -17,6 +17,8 @@ import { checkedGenesis } from './publication.js';
 import type { ClusterSettings } from './settings.js';
 
 export type MemberKind = 'validator' | 'account';
+/** An empty file in the home of a validator whose name another key had in the set. */
+const NAME_TAKEN = 'name-taken';
 const EVERYWHERE = '0.0.0.0';
 
 export interface Home {
@@ -68,13 +70,15 @@ async function validatorHome(directory: string, name: string, settings: ClusterS
       // Once it was let in, it starts without the others.
       const isNew = !existsSync(files.config);
       const holder = listed ?? (isNew ? await memberSince(settings, name) : undefined);
-      // The name stays with the lost key.
-      const another = `${name}-${publicKey.slice(0, 8)}`;
-      const isReplaced = holder ? !own(holder) : !isNew && (JSON.parse(readFileSync(files.config, 'utf8')) as NodeFile).name === another;
+      // Remembered, for nobody may answer the next time.
+      const mark = path.join(directory, NAME_TAKEN);
+      if (holder && !listed && !own(holder)) await replaceFile(disk, mark, new Uint8Array(), 0o644);
+      const isReplaced = listed ? !own(listed) : existsSync(mark);
       if (isReplaced && isNew && !(await accountSince(settings, publicKey))) {
         throw new CliError(`${listed ? 'the genesis' : 'the validator set'} names another key for ${name} than this volume holds (${publicKey}); restore the volume that held its key before, or have this key taken in as a new validator (docs/operations/lost-keys.md#a-validators-key)`, 1);
       }
-      const called = isReplaced ? another : name;
+      // The name stays with the lost key.
+      const called = isReplaced ? `${name}-${publicKey.slice(0, 8)}` : name;
       await replaceFile(disk, files.config, jsonBytes(nodeFile(called, genesis, settings)), 0o644);
       const left = validators.filter(({ address }) => !settings.validators.some((one) => one.name === address)).map(({ address }) => address);
       const said = listed && !isReplaced ? `${name} is validator ${validators.indexOf(listed)} of ${validators.length}` : `${called} is not in the genesis: it follows the chain until the validators take it into their set`;

@@ -70,6 +70,6 @@ describe('a rollout', () => {
   });
 
   it('says what it waited for in vain', async () => {
-    await expect(rollOut(cluster(false), { namespace: 'enc', name: 'v' }, options)).rejects.toThrow(/waits for v-0 to be ready: see kubectl -n enc describe pod/);
+    await expect(rollOut(cluster(false), { namespace: 'enc', name: 'v' }, options)).rejects.toMatchObject({ exitCode: 2, message: expect.stringMatching(/waits for v-0 to be ready: see kubectl -n enc describe pod/) as string });
   });
 });

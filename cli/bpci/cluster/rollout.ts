@@ -44,7 +44,7 @@ function passing(error: unknown): false {
   return false;
 }
 
-/** Resolves when every pod is of the newest template; can be repeated. Rejects with CliError when the next may not be replaced for `timeoutMs`. */
+/** Resolves when every pod is of the newest template; can be repeated. Rejects with CliError when the next may not be replaced for `timeoutMs`: with exit code 2, for a Job that was started again would not know whom it waited for. */
 export async function rollOut(api: KubeApi, { namespace, name }: Place, { timeoutMs, print }: { timeoutMs: number; print: (line: string) => void }): Promise<void> {
   let deadline = Date.now() + timeoutMs;
   let last: string | undefined;
@@ -65,7 +65,7 @@ export async function rollOut(api: KubeApi, { namespace, name }: Place, { timeou
         print(`${pod} is replaced`);
       } else if (Date.now() > deadline) throw new CliError(`the API server does not delete pod ${pod}; the update of ${name} goes on with the next helm upgrade`, 1);
     } else if (Date.now() > deadline) {
-      throw new CliError(`the update of ${name} waits for ${step.waitFor}: see kubectl -n ${namespace} describe pod; it goes on with the next helm upgrade`, 1);
+      throw new CliError(`the update of ${name} waits for ${step.waitFor}: see kubectl -n ${namespace} describe pod; it goes on with the next helm upgrade`, 2);
     } else if (step.waitFor !== said) print(`waiting for ${(said = step.waitFor)}`);
     await sleep(LOOK_EVERY_MS);
   }
