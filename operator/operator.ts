@@ -33,7 +33,7 @@ import { keyOf, type KubeObject, type Node, type Pod } from '../kube/kubeObject.
 import type { Logger } from './runtime/logger.js';
 import type { OperatorMetrics } from './runtime/metrics.js';
 import { isOver } from './scheduler/decide.js';
-import { confirmedGone, gonePods } from './scheduler/sweep.js';
+import { confirmedGone, gonePods, orphans } from './scheduler/sweep.js';
 
 export interface OperatorOptions {
   api: KubeApi;
@@ -325,10 +325,10 @@ export class Operator {
 
   /** Pods that went while nobody watched are released. */
   async #sweep(): Promise<void> {
-    const { client, logger, books } = this.options;
+    const { client, logger, books, nodeAccounts } = this.options;
     try {
       const clusters = new Set(this.#informers.encClusters.list().map(({ metadata }) => metadata.name));
-      const isOrphan = (uid: string, cluster: string) => !client.policySet().clusters.some(({ name }) => name === cluster) && this.#informers.nodes.get(books.decisions.known(uid)?.targetNode ?? '') !== undefined;
+      const isOrphan = await orphans({ client, decisions: books.decisions, admissions: books.admissions.all(), nodeAccounts });
       const missing = gonePods({ admissions: books.admissions.all(), clusters, isOrphan, exists: (uid) => this.#running.get(uid) !== undefined, now: client.head().timestamp });
       const gone = await confirmedGone(this.options.api, missing);
       for (const uid of gone) this.#controllers.scheduler.queue.add(uid);

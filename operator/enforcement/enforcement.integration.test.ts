@@ -248,17 +248,17 @@ describe('an operator that dies between what it does and its report', () => {
     const submit = client.submit.bind(client);
     const lost: string[] = [];
     const dying = vi.spyOn(client, 'submit').mockImplementation((type, payload, options) => {
-      const { object, actions } = payload as Payloads['reconcile.report'];
-      if (type !== 'reconcile.report' || !['Pod', 'NetworkPolicy', 'Namespace'].includes(object.kind)) return submit(type, payload, options);
+      const { actions } = payload as Payloads['reconcile.report'];
+      if (type !== 'reconcile.report' || !actions.some((action) => /^(cut|removed|put back|Mended) /.test(action))) return submit(type, payload, options);
       lost.push(...actions);
       return new Promise(() => undefined);
     });
     const wasLost = (action: string) => soon(() => expect(lost).toContainEqual(expect.stringContaining(action)));
     await applyPolicy('orphaned', 'terminate_connection', { expression: `pod.labels["enc.metanode.io/workload"] != "orphan"` });
     await wasLost(`cut all connections of pod ${name}`);
-    await remove(RESOURCES.NetworkPolicy, 'enc-cut');
     await create(RESOURCES.Pod, { metadata: { name: 'unseen', namespace: 'payments' }, spec: { nodeName: 'us-1', containers: [{ name: 'main', image: 'demo:1' }] } } as KubeObject);
     await wasLost('removed pod unseen');
+    await remove(RESOURCES.NetworkPolicy, 'enc-cut');
     await create(RESOURCES.Namespace, { metadata: { name: 'escapes', labels: { 'enc.metanode.io/enforced': 'true' } } });
     await admin.patch(RESOURCES.Namespace.path('escapes'), 'application/merge-patch+json', { metadata: { labels: { 'enc.metanode.io/enforced': null } } });
     await Promise.all([wasLost('put back'), wasLost('Mended enc-cut')]);

@@ -322,12 +322,12 @@ export class NetworkReconciler implements Reconciler {
     const has = { metadata: { annotations: { [LIGHTS_ANNOTATION]: content.lights ?? null } }, spec: mergePatch(live?.spec ?? {}, policy.spec) };
     return changeOf(isMend ? 'Mended' : live ? 'Changed' : 'Made', policy, { unlessAt: [before?.version, live?.metadata.resourceVersion].filter((version) => version !== undefined), has }, async () => {
       const { resourceVersion: version } = (await this.#takeAway(await this.#made(policy, live), policy)).metadata;
-      // Nothing was to be put right: the watch has yet to tell of what was written last.
+      // It changed nothing: the watch has yet to tell of what was written last.
       const isSame = this.#applied.get(key)?.version === version;
       this.#applied.set(key, { content, version });
       const { name, namespace = '' } = policy.metadata;
       if (isMend && !isSame && name === CUT_POLICY) this.#reopened.set(namespace, (this.#reopened.get(namespace) ?? 0) + 1);
-      return !(isMend && isSame);
+      return !isSame;
     });
   }
 

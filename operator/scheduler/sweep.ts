@@ -1,9 +1,13 @@
 // Finds pods that the ledger still counts but the cluster no longer has: deleted while no operator ran, or never stored after their admission.
 import { Gate } from '../../api/gate.js';
+import type { ChainClient } from '../../chain/client/types.js';
+import { stateKeys, type NodeRecord } from '../../chain/types.js';
 import type { AdmissionFacts } from '../../policy/types.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
 import { isKubeError } from '../../kube/kubeError.js';
 import { RESOURCES, type Pod } from '../../kube/kubeObject.js';
+import type { DecisionBook } from '../ledger/decisionBook.js';
+import { isOfCluster, type NodeAccounts } from '../ledger/nodeAccounts.js';
 
 /** A pod that was just admitted may not be stored yet. */
 const GRACE_MS = 60_000;
@@ -14,7 +18,7 @@ export interface SweepInput {
   admissions: Iterable<AdmissionFacts>;
   /** EncClusters of this Kubernetes cluster; pods of others are not ours to judge. */
   clusters: ReadonlySet<string>;
-  /** Whether a pod was placed on a node of this Kubernetes cluster, under an EncCluster that has been removed since. */
+  /** See orphans(). */
   isOrphan: (uid: string, cluster: string) => boolean;
   exists: (uid: string) => boolean;
   /** Chain time, ms. */
@@ -30,6 +34,22 @@ export function gonePods({ admissions, clusters, isOrphan, exists, now }: SweepI
         object.kind === 'Pod' && cluster !== null && (clusters.has(cluster) || isOrphan(object.uid, cluster)) && now - time > GRACE_MS && !exists(object.uid),
     )
     .map(({ object }) => object);
+}
+
+interface OrphanSources {
+  client: Pick<ChainClient, 'policySet' | 'listState'>;
+  admissions: Iterable<AdmissionFacts>;
+  decisions: Pick<DecisionBook, 'known'>;
+  nodeAccounts: NodeAccounts;
+}
+
+/** Pods of an EncCluster that was removed would be nobody's: they are ours, unless they were placed on a node of others. Rejects with ChainError. */
+export async function orphans({ client, admissions, decisions, nodeAccounts }: OrphanSources): Promise<SweepInput['isOrphan']> {
+  const inForce = new Set(client.policySet().clusters.map(({ name }) => name));
+  if ([...admissions].every(({ cluster }) => cluster === null || inForce.has(cluster))) return () => false;
+  const nodes = await client.listState<NodeRecord>(stateKeys.node(''));
+  const ofOthers = new Set(nodes.filter(({ value }) => !isOfCluster(value, nodeAccounts)).map(({ value }) => value.name));
+  return (uid, cluster) => !inForce.has(cluster) && !ofOthers.has(decisions.known(uid)?.targetNode ?? '');
 }
 
 /** Uids of those that the API server does not know either: a copy of the cluster may be behind, and a pod that runs on without its placement is removed. */
