@@ -1,6 +1,5 @@
 // Whether an operation whose submission got no answer is in a block after all: asked before it is sent again.
-import { fromBase64, fromUtf8 } from '../../crypto/encoding.js';
-import type { Statement } from '../../receipts/types.js';
+import { predicateOf } from './predicateOf.js';
 import type { ReceiptSubject } from './receiptReader.js';
 import type { ChainClient } from './types.js';
 
@@ -9,5 +8,5 @@ const LOOKED_BACK = 32;
 /** Among the latest receipts of its object. Rejects with ChainError 'Unreachable' unless f+1 validators answer. */
 export async function hasReceipt(client: Pick<ChainClient, 'receiptsFor'>, object: ReceiptSubject, operationId: string): Promise<boolean> {
   const receipts = await client.receiptsFor(object, LOOKED_BACK);
-  return receipts.some(({ envelope }) => (JSON.parse(fromUtf8(fromBase64(envelope.payload))) as Statement).predicate.operationId === operationId);
+  return receipts.some((receipt) => predicateOf(receipt).operationId === operationId);
 }

@@ -1,5 +1,6 @@
 // The certified placement of each pod with its receipt: from one listing and from blocks as they come, else read from the ledger with its proof.
 import type { WorkloadDecision } from '../../api/index.js';
+import { predicateOf } from '../../chain/client/predicateOf.js';
 import type { ChainClient } from '../../chain/client/types.js';
 import { stateKeys, type FinalisedBlock, type SchedulingDecision } from '../../chain/types.js';
 import type { ReceiptPredicate, Statement } from '../../receipts/types.js';
@@ -104,7 +105,7 @@ export class DecisionBook {
   async #receipt(namespace: string, name: string, height: number): Promise<string | undefined> {
     try {
       const bundles = await this.client.receiptsFor({ kind: 'Pod', namespace, name });
-      const predicates = bundles.map(({ envelope }) => (JSON.parse(Buffer.from(envelope.payload, 'base64').toString('utf8')) as Statement).predicate);
+      const predicates = bundles.map(predicateOf);
       return predicates.find(({ operationType, blockHeight }) => operationType === 'placement.request' && blockHeight === height)?.receiptId ?? '';
     } catch (error) {
       const { code, message } = describeError(error);

@@ -7,10 +7,11 @@ import { toHex, utf8 } from '../../../crypto/encoding.js';
 import { signEnvelope } from '../../../receipts/dsse.js';
 import { proveInclusion } from '../../../receipts/merkle/inclusionProof.js';
 import { leafHash, merkleRoot, type HashReader } from '../../../receipts/merkle/treeHash.js';
-import { PAYLOAD_TYPE, type ReceiptBundle, type SetStep, type Statement } from '../../../receipts/types.js';
+import { PAYLOAD_TYPE, type ReceiptBundle, type SetStep } from '../../../receipts/types.js';
 import { stateKeys, type FinalisedBlock, type SignedTransaction } from '../../types.js';
 import { acknowledgementMessage } from '../../signedMessages.js';
 import type { SubmissionAnswer } from '../answers.js';
+import { predicateOf } from '../predicateOf.js';
 import type { FakeChain, Snapshot } from './fakeChain.js';
 
 /** Changes an answer before it leaves: `path` is that of the request without its query. */
@@ -208,7 +209,6 @@ export class FakeValidator {
   }
 }
 
-const predicateOf = ({ envelope }: ReceiptBundle) => (JSON.parse(Buffer.from(envelope.payload, 'base64').toString()) as Statement).predicate;
 
 function send(response: ServerResponse, status: number, body: unknown): void {
   response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body));
