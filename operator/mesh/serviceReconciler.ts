@@ -1,7 +1,7 @@
 // Leads the calls of each Service that asks for it where the chain decided, by EndpointSlices: gather → decide → apply. Keys are namespace/name.
 import { boundedCache } from '../../api/boundedCache.js';
 import { COMMITTED_LABELS } from '../../api/labels.js';
-import type { ChainClient, FinalisedResult } from '../../chain/client/types.js';
+import type { ChainClient } from '../../chain/client/types.js';
 import type { Doable, Journal } from '../journal/journal.js';
 import type { NodeAccounts } from '../ledger/nodeAccounts.js';
 import { nodesOf, type Resolved } from '../resolver/serviceTable.js';
@@ -34,6 +34,11 @@ export interface ServiceSources {
 const TOLD_MS = 10 * 60_000;
 const TELL_AGAIN_MS = 30 * 60_000;
 
+function reasonOf({ targets }: MeshDecision, decided: Resolved | undefined): string {
+  const served = [...new Set(targets.map(({ pod, address }) => pod?.name ?? address))];
+  return `calls go to ${served.length > 0 ? served.join(', ') : 'nobody'}${decided === undefined ? '' : `, as block ${decided.height} decided`}`.slice(0, 1_000);
+}
+
 export class ServiceReconciler implements Reconciler {
   readonly name = 'Service';
   /** What was last told of a Service, by its uid: the same is not told at every pass. */
@@ -51,15 +56,17 @@ export class ServiceReconciler implements Reconciler {
     const believed = await this.#believed(service, decided);
     const decision = decide({ service, pods: podsIn(service.metadata.namespace), decided, believed, present, isCommitted, now: Date.now() });
     const changes = changedSlices(slicesOf(service, decision.targets), present);
-    const reason = this.#reasonOf(key, decision);
+    const reason = changes.length > 0 ? reasonOf(decision, decided) : '';
     // No slice is emptied before those in its place are there.
-    const { faults, receipt } = await journal.carryOut(changes.map((slice) => this.#deedOf(service, slice, reason)), 'until one fails');
+    const { faults, receipt } = await journal.carryOut(changes.map((slice) => this.#deedOf(service, slice, present, reason)), 'until one fails');
     for (const fault of faults.values()) throw fault;
     await this.#tell(service, decision.faults);
     const againMs = decision.againMs ?? (decision.faults.length > 0 ? TELL_AGAIN_MS : undefined);
     const again = againMs === undefined ? {} : { againMs };
     if (!receipt) return { quiet: 'its calls go where the chain decided', ...again };
-    return { receiptId: await this.#shared(service, reason, await receipt), ...again };
+    const { transactionId } = await receipt;
+    await this.sources.events.record(service, { type: 'Normal', reason: 'CallsShared', note: `${reason} (receipt ${transactionId})`, action: 'ShareCalls' });
+    return { receiptId: transactionId, ...again };
   }
 
   /** What pods serve, the operator sees itself. */
@@ -77,15 +84,9 @@ export class ServiceReconciler implements Reconciler {
     for (const { code, message } of faults) await this.sources.events.record(service, { type: 'Warning', reason: code, note: message, action: 'ShareCalls' });
   }
 
-  #reasonOf(key: string, { targets }: MeshDecision): string {
-    const height = this.sources.decided(key)?.height;
-    const served = [...new Set(targets.map(({ pod, address }) => pod?.name ?? address))];
-    return `calls go to ${served.length > 0 ? served.join(', ') : 'nobody'}${height === undefined ? '' : `, as block ${height} decided`}`.slice(0, 1_000);
-  }
-
-  #deedOf({ metadata: { name, namespace, uid } }: Service, slice: EndpointSlice, reason: string): Doable {
+  #deedOf({ metadata: { name, namespace, uid } }: Service, slice: EndpointSlice, present: readonly EndpointSlice[], reason: string): Doable {
     const { metadata, endpoints } = slice;
-    const before = this.sources.endpointSlices.byIndex(`${namespace}/${name}`).filter((one) => one.metadata.name === metadata.name);
+    const before = present.filter((one) => one.metadata.name === metadata.name);
     return {
       object: { kind: 'Service', namespace, name, uid },
       reason,
@@ -94,11 +95,6 @@ export class ServiceReconciler implements Reconciler {
       trace: { kind: 'EndpointSlice', namespace, name: metadata.name, unlessAt: before.flatMap((one) => one.metadata.resourceVersion ?? []), has: {} },
       do: () => serverSideApply(this.sources.api, RESOURCES.EndpointSlice, slice).then(() => true),
     };
-  }
-
-  async #shared(service: Service, reason: string, { transactionId }: FinalisedResult): Promise<string> {
-    await this.sources.events.record(service, { type: 'Normal', reason: 'CallsShared', note: `${reason} (receipt ${transactionId})`, action: 'ShareCalls' });
-    return transactionId;
   }
 
   async showFailure(key: string, { code, message }: { code: string; message: string }): Promise<void> {
