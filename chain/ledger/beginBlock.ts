@@ -15,6 +15,7 @@ import { changeDueParameters, PARAMETERS_DUE } from './governance/contents/param
 import { CLOSE_DUE, closeDueVote, EXECUTE_DUE, executeDueProposal } from './governance/proposalLife.js';
 import { keepHour } from './rewards/hour.js';
 import { FINALITY_DUE, judgeFinality, keepCredits } from './rewards/rewardOperations.js';
+import { forgetRemoval, REMOVAL_DUE } from './seen/removals.js';
 import { BREACH_DUE, closeAppealWindow, SLASH_DUE } from './slashing/slash.js';
 import { releaseUnbonding, UNBONDING_DUE } from './staking/stakingOperations.js';
 import { renewRecords } from './protocol/renewRecords.js';
@@ -44,6 +45,7 @@ const handlers: Readonly<Record<string, Handler>> = {
   [LEVEL_DUE]: forgetLevel,
   [FINALITY_DUE]: judgeFinality,
   [LEAVE_DUE]: leaveWhenDue,
+  [REMOVAL_DUE]: forgetRemoval,
 };
 
 export interface Begun {

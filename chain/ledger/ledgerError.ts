@@ -14,6 +14,7 @@ export type RefusalCode =
   | 'InsufficientStake'
   | 'StaleGeneration'
   | 'GenerationConflict'
+  | 'RemovedSince'
   | 'InvalidSpec'
   | 'LimitReached'
   | 'Immutable'

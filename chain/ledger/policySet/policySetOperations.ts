@@ -15,6 +15,7 @@ import { firstDifference } from '../firstDifference.js';
 import { Refusal } from '../ledgerError.js';
 import { applied, clusterObject, type BlockContext, type Effect, type Operation, type OperationKind, type OperationTable } from '../operation.js';
 import { protocolAt } from '../protocol/protocol.js';
+import { mustNotBeRemoved, rememberRemoval } from '../seen/removals.js';
 import type { Overlay } from '../state.js';
 import { mustBeApproved } from './exceptionRules.js';
 import { currentMembers, findMember, putMember, removeMember, specAt } from './policySet.js';
@@ -86,7 +87,9 @@ function mustBeFree(state: Overlay, policy: string, change: string): void {
 }
 
 function put<K extends Kind>(kind: K, rules: KindRules<K>): OperationKind<PutType> {
-  const execute = ({ payload, state, block }: Operation<PutType>): Effect => {
+  const execute = (operation: Operation<PutType>): Effect => {
+    mustNotBeRemoved(kind, operation);
+    const { payload, state, block } = operation;
     const { name, uid, generation, spec } = payload as Put<K>;
     const hash = sha256OfJson(spec);
     const existing = findMember(state, kind, name);
@@ -129,7 +132,9 @@ function mustBeAllowed<K extends Kind>(kind: K, { faults, mayPut }: KindRules<K>
 }
 
 function remove(kind: Kind, { mayRemove }: Pick<KindRules<never>, 'mayRemove'>): OperationKind<RemoveType> {
-  const execute = ({ payload: { name, uid }, state, block }: Operation<RemoveType>): Effect => {
+  const execute = (operation: Operation<RemoveType>): Effect => {
+    rememberRemoval(kind, operation);
+    const { payload: { name, uid }, state, block } = operation;
     const existing = findMember(state, kind, name);
     if (existing?.uid !== uid) return applied('Absent', `${kind} ${name} with uid ${uid} is not in the policy set`);
     mustNotBeGoverned(state, kind, name);
@@ -182,7 +187,6 @@ export function changePolicyMember(state: Overlay, block: BlockContext, change: 
   if (existing) removeMember(state, block, existing);
   if (state.get(governedKey(kind, name)) !== undefined) state.remove(governedKey(kind, name));
 }
-
 
 export const policySetOperations: OperationTable<PutType | RemoveType> = {
   'cluster.put': put('EncCluster', clusterRules),

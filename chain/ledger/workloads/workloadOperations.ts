@@ -4,9 +4,12 @@ import { sameJson } from '../firstDifference.js';
 import { Refusal } from '../ledgerError.js';
 import { applied, type Effect, type Operation, type OperationTable } from '../operation.js';
 import { findMember } from '../policySet/policySet.js';
+import { mustNotBeRemoved, rememberRemoval } from '../seen/removals.js';
 import { isEnded, isLegal, nextStates } from './workloadState.js';
 
-function put({ payload, state, block }: Operation<'workload.put'>): Effect {
+function put(operation: Operation<'workload.put'>): Effect {
+  mustNotBeRemoved('Workload', operation);
+  const { payload, state, block } = operation;
   const { namespace, name, uid, generation, cluster } = payload;
   const key = stateKeys.workload(namespace, name);
   const existing = state.read<WorkloadRecord>(key);
@@ -67,7 +70,9 @@ function transition({ payload: { namespace, name, uid, to, reason }, state, bloc
   return applied(to, `Workload ${namespace}/${name} went from ${from} to ${to}${reason && `: ${reason}`}`, { from, to });
 }
 
-function remove({ payload: { namespace, name, uid }, state }: Operation<'workload.remove'>): Effect {
+function remove(operation: Operation<'workload.remove'>): Effect {
+  rememberRemoval('Workload', operation);
+  const { payload: { namespace, name, uid }, state } = operation;
   const key = stateKeys.workload(namespace, name);
   if (state.read<WorkloadRecord>(key)?.uid !== uid) return applied('Absent', `Workload ${namespace}/${name} with uid ${uid} is not registered`);
   state.remove(key);
