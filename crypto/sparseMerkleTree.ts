@@ -9,6 +9,7 @@ export { verifyStateProof, type StateProof } from './stateProof.js';
 type Leaf = string;
 const PATH = 32;
 const LEAF = 64;
+const BYTE = 8;
 /** Leaves of a subtree that are kept together, without the nodes between them: less than half of the memory, for some four hashes more with each change. */
 const BUNDLE = 4;
 
@@ -38,11 +39,12 @@ export class SparseMerkleTree {
 
   /** Throws RangeError when a key is given twice. */
   static fromEntries(entries: Iterable<readonly [key: string, value: StateValue]>): SparseMerkleTree {
-    const leaves: Leaf[] = [];
-    for (const [key, value] of entries) leaves.push(flat([sha256Packed(key), sha256Packed(value)]));
-    leaves.sort();
-    if (leaves.some((leaf, i) => i > 0 && leaf.startsWith(pathOf(leaves[i - 1]!)))) throw new RangeError('a key was given twice');
-    return new SparseMerkleTree(build(leaves, 0));
+    const byFirstByte = Array.from({ length: 2 ** BYTE }, (): Leaf[] => []);
+    for (const [key, value] of entries) {
+      const leaf = flat([sha256Packed(key), sha256Packed(value)]);
+      byFirstByte[leaf.charCodeAt(0)]!.push(leaf);
+    }
+    return new SparseMerkleTree(buildByParts(byFirstByte, 0));
   }
 
   /** A new version with the changes; undefined removes. Of a key given twice the last counts. This version stays as it is. */
@@ -133,6 +135,15 @@ function applyToBundle(bundle: Bundle | undefined, changes: Change[], depth: num
   const text = flat(leaves);
   if (text === (bundle?.leaves ?? '')) return bundle;
   return leaves.length === 0 ? undefined : { leaves: text, digest: digestOf(leaves, depth) };
+}
+
+/** Empties each part as it goes: beside the whole tree, all leaves would take more than half as much memory again. */
+function buildByParts(parts: Leaf[][], depth: number): Node {
+  const half = parts.length / 2;
+  if (depth < BYTE) return join(buildByParts(parts.slice(0, half), depth + 1), buildByParts(parts.slice(half), depth + 1));
+  const leaves = parts[0]!.splice(0).sort();
+  if (leaves.some((leaf, i) => i > 0 && leaf.startsWith(pathOf(leaves[i - 1]!)))) throw new RangeError('a key was given twice');
+  return build(leaves, depth);
 }
 
 function build(leaves: Leaf[], depth: number): Node {

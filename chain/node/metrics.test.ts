@@ -34,6 +34,12 @@ describe('NodeMetrics', () => {
     expect(await metricsOf(() => status(0, [])).text()).toContain('bpci_evidence_total{kind="commit"} 0');
   });
 
+  it('tells how full the heap is', async () => {
+    const ratio = Number(/^bpci_heap_used_ratio (.+)$/m.exec(await metricsOf(() => status(0, [])).text())![1]);
+    expect(ratio).toBeGreaterThan(0);
+    expect(ratio).toBeLessThan(1);
+  });
+
   it('tells how much room there is where the chain is kept', async () => {
     const text = await metricsOf(() => status(0, [])).text();
     const [free, size] = ['free', 'size'].map((what) => Number(new RegExp(`^bpci_volume_${what}_bytes (\\d+)$`, 'm').exec(text)![1]));

@@ -1,6 +1,7 @@
 // The validator's metrics and its own small server for them (Prometheus text format), with health and readiness beside.
 import { statfs } from 'node:fs/promises';
 import type { Server } from 'node:http';
+import { getHeapStatistics } from 'node:v8';
 import { Counter, Gauge, Histogram, Registry } from 'prom-client';
 import { createHealthServer } from '../../api/healthServer.js';
 import type { EvidenceKind } from '../consensus/types.js';
@@ -19,6 +20,7 @@ export class NodeMetrics {
   readonly #mempoolBytes = this.#gauge('bpci_mempool_bytes', 'Bytes waiting for a block');
   readonly #halted = this.#gauge('bpci_halted', '1 when the chain is halted');
   readonly #memory = this.#gauge('process_resident_memory_bytes', 'Resident memory');
+  readonly #heap = this.#gauge('bpci_heap_used_ratio', 'Share of the largest possible heap that is used; it grows with the records of the state');
   readonly #volumeFree = this.#gauge('bpci_volume_free_bytes', 'Free space where the chain is kept');
   readonly #volumeSize = this.#gauge('bpci_volume_size_bytes', 'Size of the file system where the chain is kept');
   readonly #missing = new Gauge({ name: 'bpci_validator_missing', help: '1 for each other validator of the set without a link to this one', labelNames: ['validator'], registers: [this.registry] });
@@ -65,6 +67,8 @@ export class NodeMetrics {
     this.#mempoolBytes.set(mempool.bytes);
     this.#halted.set(halted ? 1 : 0);
     this.#memory.set(process.memoryUsage.rss());
+    const { used_heap_size: used, heap_size_limit: limit } = getHeapStatistics();
+    this.#heap.set(used / limit);
     const { bavail, blocks, bsize } = await statfs(this.folder());
     this.#volumeFree.set(bavail * bsize);
     this.#volumeSize.set(blocks * bsize);
