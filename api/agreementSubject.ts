@@ -15,3 +15,8 @@ export function missingSignatures(spec: AgreementSpec): string[] {
   const signed = new Set(spec.signatures.map(({ party }) => party));
   return spec.parties.map(({ name }) => name).filter((name) => !signed.has(name));
 }
+
+/** Required policies that have another text than the parties signed for, by name. `hashOf`: of a policy's spec; undefined for one that is not there. */
+export function otherThanAgreed({ policyHashes = {} }: AgreementSpec['terms'], hashOf: (policy: string) => string | undefined): string[] {
+  return Object.entries(policyHashes).flatMap(([name, agreed]) => ((hashOf(name) ?? agreed) === agreed ? [] : [name])).toSorted();
+}

@@ -151,6 +151,13 @@ spec:
                       maxItems: 64
                       x-kubernetes-list-type: set
                       items: { type: string, maxLength: 253, pattern: '^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$' }
+                    policyHashes:
+                      description: >-
+                        The text that the parties agreed on, by the name of a required policy, as that BisoPolicy's status.hash.
+                        The agreement does not come into force while the ledger has another. Written by kubectl enc agreement sign --policies.
+                      type: object
+                      maxProperties: 64
+                      additionalProperties: { type: string, maxLength: 64, pattern: '^[0-9a-f]{64}$' }
                     maxReplicas:
                       description: Most replicas of one workload under the agreement.
                       type: integer

@@ -1,6 +1,6 @@
 # The agreement of a bank and its processor. This is the unsigned template: the keys are placeholders, and it stays a draft until both parties
 # have signed. `make up` writes the parties' public keys into it and has both sign, as you would with
-#   kubectl enc agreement sign examples/40-payments-agreement.yaml --party bank --key bank.key -o signed.yaml
+#   kubectl enc agreement sign examples/40-payments-agreement.yaml --party bank --key bank.key --policies examples/ -o signed.yaml
 # Once in force it cannot be changed, and neither can the three policies that it requires.
 apiVersion: enc.metanode.io/v1alpha1
 kind: Agreement

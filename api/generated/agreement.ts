@@ -71,6 +71,10 @@ export interface AgreementTerms {
   validUntil: string;
   /** BisoPolicies that cannot be changed or removed while the agreement is in force (agreement 7.2). */
   requiredPolicies: string[];
+  /** The text that the parties agreed on, by the name of a required policy, as that BisoPolicy's status.hash. The agreement does not come into force while the ledger has another. Written by kubectl enc agreement sign --policies. */
+  policyHashes?: {
+    [k: string]: string;
+  };
   /** Most replicas of one workload under the agreement. */
   maxReplicas?: number;
 }

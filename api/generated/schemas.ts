@@ -29,6 +29,7 @@ const AgreementTerms: SpecSchema = {
     validFrom: { type: 'string', format: 'date-time', maxLength: 40 },
     validUntil: { type: 'string', format: 'date-time', maxLength: 40 },
     requiredPolicies: { type: 'array', maxItems: 64, items: { type: 'string', maxLength: 253, pattern: '^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$' } },
+    policyHashes: { type: 'object', maxProperties: 64, additionalProperties: { type: 'string', maxLength: 64, pattern: '^[0-9a-f]{64}$' } },
     maxReplicas: { type: 'integer', minimum: 1, maximum: 10000 },
   },
   additionalProperties: false,

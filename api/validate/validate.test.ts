@@ -57,6 +57,7 @@ const violations = [
     value: 'EU',
     message: 'is not a field',
   }),
+  violation('Agreement', 'the hash of a policy that it does not require', (a) => (a.spec.terms.policyHashes = { other: 'ab'.repeat(32) }), { path: 'spec.terms.policyHashes' }),
   violation('Agreement', 'dates the wrong way round', (a) => (a.spec.terms.validUntil = '2024-01-01T00:00:00Z'), {
     path: 'spec.terms.validUntil',
     value: '2024-01-01T00:00:00Z',

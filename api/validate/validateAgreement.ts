@@ -16,6 +16,9 @@ function termErrors({ terms, enforcementRules }: AgreementSpec): FieldError[] {
       message: `is not after validFrom ${terms.validFrom}`,
       cure: 'name a later time',
     });
+  for (const name of Object.keys(terms.policyHashes ?? {}).toSorted())
+    if (!terms.requiredPolicies.includes(name))
+      errors.push({ path: 'spec.terms.policyHashes', value: name, message: 'is not among spec.terms.requiredPolicies', cure: 'require that policy, or leave its hash out' });
   enforcementRules.forEach(({ action, violation, penaltyPercent }, index) => {
     if ((action === 'slash') === (penaltyPercent !== undefined)) return;
     const path = `spec.enforcementRules[${index}].penaltyPercent`;

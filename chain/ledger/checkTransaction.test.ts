@@ -7,7 +7,7 @@ import { LedgerError } from './ledgerError.js';
 import { knownIn } from './seen/seenTransactions.js';
 import { selectTransactions } from './selectTransactions.js';
 import { ReadyChain } from './testing/readyChain.js';
-import { nodeCommit, nodeReport, samplePayloads } from './testing/samplePayloads.js';
+import { agreementDeploy, agreementSpec, nodeCommit, nodeReport, samplePayloads } from './testing/samplePayloads.js';
 import { keyOf, testGenesis } from './testing/testGenesis.js';
 import { LEDGER_ACTOR } from './systemEvent.js';
 import { encodeTransaction, MAX_TRANSACTION_BYTES } from './transaction.js';
@@ -112,6 +112,7 @@ describe('a transaction of a form that protocol version 2 brought', () => {
     ['where the volumes of a pod can be used', () => chain.sign('operator', 'placement.request', { ...samplePayloads['placement.request'](), volumes: [[{ matchExpressions: [] }]] })],
     ['a spread that honours taints', () => chain.sign('webhook', 'admission.verdict', verdictOn({ constraints: { spread: [spread] } }))],
     ['an invalid block that was proposed', () => chain.sign('operator', 'evidence.proposal', samplePayloads['evidence.proposal']())],
+    ['an agreement on the text of its policies', () => chain.sign('operator', 'agreement.deploy', agreementDeploy('other', { spec: agreementSpec({ terms: { ...agreementSpec().terms, policyHashes: {} } }) }))],
     ['the name of a tenant', () => chain.sign('operator', 'tenant.assign', samplePayloads['tenant.assign']())],
   ];
 

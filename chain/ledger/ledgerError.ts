@@ -86,6 +86,7 @@ export type RefusalCode =
   | 'AlreadyVoted'
   | 'EmergencyHalt'
   | 'GovernedByVote'
+  | 'NotAsAgreed'
   | 'Removed'
   | 'InvalidCase'
   | 'UnknownCase'

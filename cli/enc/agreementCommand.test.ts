@@ -2,9 +2,11 @@ import { readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { parse, stringify } from 'yaml';
+import { withDefaults } from '../../api/defaults.js';
 import type { Agreement } from '../../api/index.js';
 import { sample } from '../../api/testing/samples.js';
 import { verifyAgreementSignatures } from '../../chain/client/agreementSignatures.js';
+import { hashOfJson } from '../../chain/client/hashOfJson.js';
 import type { PolicySet } from '../../policy/types.js';
 import { addAgreementCommand, uidOf } from './agreementCommand.js';
 import { runEnc } from './testing/runEnc.js';
@@ -46,6 +48,38 @@ describe('kubectl enc agreement', () => {
     const text = readFileSync(twice, 'utf8');
     expect(text).toMatch(/^# kept comment/);
     expect(verifyAgreementSignatures((parse(text) as Agreement).spec)).toEqual({ errors: [], missing: [] });
+  });
+
+  describe('with --policies', () => {
+    const NAME = sample('Agreement').spec.terms.requiredPolicies[0]!;
+    const policy = (description: string, name = NAME) => ({ ...sample('BisoPolicy'), metadata: { name }, spec: { ...sample('BisoPolicy').spec, description } });
+    async function signing() {
+      const { bank, processor, file } = await prepared();
+      const folder = temporaryFolder({ 'strict.yaml': stringify(policy('strict')), 'weak.yaml': stringify(policy('weak')), 'other.yaml': stringify(policy('strict', 'other')) });
+      const agreement = file('agreement.yaml');
+      const as = (party: string, key: string) => (...policies: string[]) =>
+        run('sign', agreement, '--party', party, '--key', key, '-o', agreement, ...policies.flatMap((name) => ['--policies', path.join(folder, name)]));
+      return { bank: as('bank', bank.file), processor: as('processor', processor.file), spec: () => (parse(readFileSync(agreement, 'utf8')) as Agreement).spec };
+    }
+
+    it('signs for their text, which the next party compares with its own', async () => {
+      const { bank, processor, spec } = await signing();
+      expect((await bank('strict.yaml', 'other.yaml')).text).not.toMatch(/--policies/);
+      expect(spec().terms.policyHashes).toEqual({ [NAME]: hashOfJson(withDefaults('BisoPolicy', policy('strict').spec)) });
+      expect(await processor('weak.yaml')).toEqual({ exitCode: 1, text: expect.stringMatching(/is for another text of BisoPolicy geographic-data-sovereignty than yours/) as string });
+      expect((await processor()).text).toMatch(/policyHashes was not compared/);
+      await processor('strict.yaml');
+      expect(verifyAgreementSignatures(spec())).toEqual({ errors: [], missing: [] });
+    });
+
+    it('needs each that is required', async () => expect(await (await signing()).bank('other.yaml')).toEqual({ exitCode: 2, text: expect.stringMatching(/has no BisoPolicy geographic-data-sovereignty/) as string }));
+
+    it('warns who signs without, and does not make that signature void', async () => {
+      const { bank, processor, spec } = await signing();
+      expect((await bank()).text).toMatch(/signed for whatever text BisoPolicy geographic-data-sovereignty has at deployment/);
+      expect(await processor('strict.yaml')).toEqual({ exitCode: 1, text: expect.stringMatching(/bank signed for any text/) as string });
+      expect(verifyAgreementSignatures(spec())).toEqual({ errors: [], missing: ['processor'] });
+    });
   });
 
   it('signs a file in place, but writes over no other, whose signatures would be lost', async () => {

@@ -8,6 +8,7 @@ import type { ChainClient } from '../../chain/client/types.js';
 import { generateEd25519 } from '../../crypto/ed25519.js';
 import { idleRules } from '../../policy/idleRules.js';
 import { CliError } from '../bpci/cliError.js';
+import { agreedHashes, unreadPolicies } from './agreedPolicies.js';
 import { readObjectFile, writeObjectFile } from './objectFile.js';
 import type { Print } from './options.js';
 import { signingOptions, submit, tell, type SigningFlags } from './signing.js';
@@ -15,6 +16,7 @@ import { signingOptions, submit, tell, type SigningFlags } from './signing.js';
 interface SignFlags {
   party: string;
   key: string;
+  policies?: string[];
   output?: string;
 }
 
@@ -36,6 +38,7 @@ export function addAgreementCommand(program: Command, print: Print): void {
     .argument('<file>', 'the Agreement, YAML or JSON')
     .requiredOption('--party <name>', 'the party that signs')
     .requiredOption('--key <file>', 'its key file')
+    .option('--policies <path...>', 'files or folders with the BisoPolicies that it requires: it comes into force only with this text of them')
     .option('-o, --output <file>', 'where the signed Agreement goes (default: standard output)')
     .action((file: string, flags: SignFlags) => sign(file, flags, print));
   signingOptions(agreement.command('terminate').description('ask for the end of an agreement as one of its parties; it ends when all have').argument('<name>', 'name of the Agreement'))
@@ -50,7 +53,7 @@ export function uidOf(client: Pick<ChainClient, 'policySet'>, name: string): str
   return found.uid;
 }
 
-function sign(file: string, { party, key, output }: SignFlags, print: Print): Promise<void> {
+function sign(file: string, { party, key, policies, output }: SignFlags, print: Print): Promise<void> {
   const source = readObjectFile(file, 'Agreement');
   const { document, object: agreement } = source;
   const spec: AgreementSpec = { ...agreement.spec, signatures: agreement.spec.signatures ?? [] };
@@ -58,9 +61,13 @@ function sign(file: string, { party, key, output }: SignFlags, print: Print): Pr
   if (!member) throw new CliError(`--party ${party}: is no party of ${file}; its parties are ${spec.parties.map(({ name }) => name).join(', ')}`);
   const pair = loadKeyFile(key);
   if (member.publicKey !== pair.publicKey) throw new CliError(`--key ${key}: its publicKey ${pair.publicKey} is not ${party}'s in ${file}, ${member.publicKey}; use that party's key, or write this publicKey into the agreement before anybody signs`);
+  if (policies && spec.terms.requiredPolicies.length > 0) {
+    spec.terms = { ...spec.terms, policyHashes: agreedHashes(spec, policies) };
+    document.setIn(['spec', 'terms', 'policyHashes'], document.createNode(spec.terms.policyHashes));
+  }
   const signed = signAgreement(spec, pair);
   document.setIn(['spec', 'signatures'], document.createNode(signed.signatures));
-  return writeObjectFile(source, output, { print, line: [`${party} signed agreement ${spec.agreementId} ${spec.version}, hash ${agreementHash(spec)}`, ...idleRules(spec), `written to ${output}; ${standing(signed)}`].join('\n') });
+  return writeObjectFile(source, output, { print, line: [`${party} signed agreement ${spec.agreementId} ${spec.version}, hash ${agreementHash(spec)}`, ...(policies ? [] : unreadPolicies(spec)), ...idleRules(spec), `written to ${output}; ${standing(signed)}`].join('\n') });
 }
 
 function standing(spec: AgreementSpec): string {

@@ -1,6 +1,8 @@
 // The five kinds at apply: what their meaning forbids is refused where it is written, and what must stay in force stays.
 import { describe, expect, it } from 'vitest';
 import type { TrafficRuleSpec } from '../../api/index.js';
+import { sample } from '../../api/testing/samples.js';
+import { hashOfJson } from '../../chain/client/hashOfJson.js';
 import { evaluate } from '../../policy/evaluate.js';
 import type { AdmissionRequest } from '../admission/review.js';
 import { clusterSpec, policySet, resourceRequest, sovereigntySpec, testContext, yellowSpec } from '../testing/samples.js';
@@ -223,6 +225,19 @@ describe('warnOfMeaning', () => {
   it('warns of an agreement that requires a policy which is not there', () => {
     const requiring = (...requiredPolicies: string[]) => warn('Agreement', agreement({ terms: { ...agreement().terms, requiredPolicies } }));
     expect(requiring('sovereignty', 'soverignty')).toEqual([expect.stringMatching(/requires BisoPolicy soverignty, which is not in force/)]);
+  });
+  it('warns of an agreement for another text of a policy than is in force', () => {
+    const forText = (spec: unknown) => warn('Agreement', agreement({ terms: { ...agreement().terms, requiredPolicies: ['sovereignty'], policyHashes: { sovereignty: hashOfJson(spec) } } }));
+    expect(forText(testContext().client.policySet().policies.find(({ name }) => name === 'sovereignty')!.spec)).toEqual([]);
+    expect(forText({})).toEqual([expect.stringMatching(/BisoPolicy sovereignty in force has another text/)]);
+  });
+  it('warns who takes the approvals out of an exception that this does not end it', () => {
+    const { spec } = sample('PolicyException');
+    const context = testContext();
+    const client = { ...context.client, policySet: () => ({ ...context.client.policySet(), exceptions: [{ name: 'legacy', uid: 'u', generation: 1, spec }] }) };
+    const warnings = (name: string) => String(warnOfMeaning(resourceRequest('PolicyException', { ...spec, approvals: [] }, { name }), { ...context, client }) as string[]);
+    expect(warnings('legacy')).toContain(`holds until ${spec.expiresAt} all the same; to end it now: kubectl delete policyexception legacy`);
+    expect(warnings('new')).not.toContain('holds until');
   });
   it('warns of an agreement whose enforcementRules nothing carries out', () => {
     const withRules = (...enforcementRules: object[]) => warn('Agreement', agreement({ enforcementRules }));

@@ -1,4 +1,5 @@
 // The custom resources: what their schema cannot say, what the ledger would refuse, and who may write their status.
+import { otherThanAgreed } from '../../api/agreementSubject.js';
 import { withDefaults } from '../../api/defaults.js';
 import { showValue, type FieldError } from '../../api/fieldError.js';
 import type { Agreement, BisoPolicy, Dispute, EncCluster, PolicyException, Proposal, Resource, TrafficRule, Workload } from '../../api/index.js';
@@ -9,6 +10,7 @@ import { withoutNulls } from '../../api/withoutNulls.js';
 import { verifyAgreementSignatures } from '../../chain/client/agreementSignatures.js';
 import { disputeSignatureErrors } from '../../chain/client/disputeObject.js';
 import { exceptionSignatureErrors } from '../../chain/client/exceptionSignatures.js';
+import { hashOfJson } from '../../chain/client/hashOfJson.js';
 import { proposalSignatureErrors } from '../../chain/client/proposalObject.js';
 import { foreignRegions } from '../../policy/contradictions.js';
 import { inForce } from '../../policy/court/checkAgreements.js';
@@ -186,11 +188,25 @@ export const warnOfMeaning: Warn = (request, { client }) => {
     const applied = { ...named, spec: spec as BisoPolicy['spec'] };
     return [...contradictingPolicies(client.policySet(), applied), ...permittingRules(client.policySet(), applied)];
   }
-  if (kind === 'Agreement') {
-    const absent = (spec as Agreement['spec']).terms.requiredPolicies.filter((policy) => !client.policySet().policies.some(({ name }) => name === policy));
-    const missing = absent.map((policy) => `requires BisoPolicy ${policy}, which is not in force; the validators will not take this agreement before it is, and no signature outlasts a correction of the name`);
-    return [...missing, ...idleRules(spec as Agreement['spec'])];
-  }
-  if (kind === 'PolicyException') return missingApprovals(client.policySet(), withDefaults('PolicyException', spec as PolicyException['spec']));
+  if (kind === 'Agreement') return [...unmetPolicies(client.policySet(), spec as Agreement['spec']), ...idleRules(spec as Agreement['spec'])];
+  if (kind === 'PolicyException') return notYetTaken(client.policySet(), named.name, withDefaults('PolicyException', spec as PolicyException['spec']));
   return [];
 };
+
+function unmetPolicies({ policies }: PolicySet, { terms }: Agreement['spec']): string[] {
+  const specs = new Map(policies.map(({ name, spec }) => [name, spec]));
+  const absent = terms.requiredPolicies.filter((policy) => !specs.has(policy));
+  const other = otherThanAgreed(terms, (policy) => (specs.has(policy) ? hashOfJson(specs.get(policy)) : undefined));
+  return [
+    ...absent.map((policy) => `requires BisoPolicy ${policy}, which is not in force; the validators will not take this agreement before it is, and no signature outlasts a correction of the name`),
+    ...other.map((policy) => `BisoPolicy ${policy} in force has another text than spec.terms.policyHashes names; the validators will not take this agreement before it has that one`),
+  ];
+}
+
+/** Whoever takes the approvals out of an exception in force may think that this ends it. */
+function notYetTaken(set: PolicySet, name: string, spec: PolicyException['spec']): string[] {
+  const missing = missingApprovals(set, spec);
+  const former = set.exceptions?.find((exception) => exception.name === name);
+  if (missing.length === 0 || !former) return missing;
+  return [...missing, `what was approved under this name holds until ${former.spec.expiresAt} all the same; to end it now: kubectl delete policyexception ${name}`];
+}

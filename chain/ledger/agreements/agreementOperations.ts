@@ -1,4 +1,5 @@
 // Deploys agreements that all parties signed, and ends them when all parties ask for it (agreement 8.2, 11.1; the plan: AgreementDeployment).
+import { otherThanAgreed } from '../../../api/agreementSubject.js';
 import { formatFieldErrors } from '../../../api/fieldError.js';
 import type { Agreement, AgreementSpec } from '../../../api/index.js';
 import { API_VERSION } from '../../../api/labels.js';
@@ -115,18 +116,17 @@ function mustBeValidAt(time: number, { terms: { validFrom, validUntil } }: Agree
   if (Date.parse(validUntil) <= time) throw new Refusal('AgreementEnded', `spec.terms.validUntil ${validUntil} has passed`);
 }
 
-function mustHavePolicies(state: Overlay, { terms: { requiredPolicies } }: AgreementSpec): void {
-  const policies = new Set(
-    currentMembers(state)
-      .filter(({ kind }) => kind === 'BisoPolicy')
-      .map(({ name }) => name),
-  );
-  const absent = requiredPolicies.filter((name) => !policies.has(name));
+function mustHavePolicies(state: Overlay, { terms }: AgreementSpec): void {
+  const policies = new Map(currentMembers(state).flatMap(({ kind, name, hash }) => (kind === 'BisoPolicy' ? [[name, hash]] : [])));
+  const absent = terms.requiredPolicies.filter((name) => !policies.has(name));
   if (absent.length > 0)
     throw new Refusal(
       'UnknownPolicy',
       `spec.terms.requiredPolicies names ${absent.join(', ')}, which the ledger does not have; apply each as a BisoPolicy first`,
     );
+  const other = otherThanAgreed(terms, (name) => policies.get(name));
+  if (other.length > 0)
+    throw new Refusal('NotAsAgreed', `the ledger has another text of BisoPolicy ${other.join(', ')} than spec.terms.policyHashes names; apply the one that the parties signed for`);
 }
 
 /**

@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it, vi } from 'vitest';
-import { canonicalJson } from '../../../crypto/canonicalJson.js';
+import { canonicalJson, sha256OfJson } from '../../../crypto/canonicalJson.js';
 import { stateKeys, type AgreementRecord, type Payloads, type PolicySetRecord } from '../../types.js';
 import { agreementDeploy, agreementSpec, policyPut, uidOf } from '../testing/samplePayloads.js';
 import { governanceKeys } from '../../governanceTypes.js';
@@ -27,6 +27,16 @@ const stateOf = (name = 'payments') =>
 const until = (ms: number) => ({ ...agreementSpec().terms, validUntil: new Date(ms).toISOString() });
 
 describe('agreement.deploy', () => {
+  it('waits for the text of a policy that the parties signed for, when that was changed since', () => {
+    chain = new TestChain(testGenesis({ protocol: 2 }));
+    const spec = agreementSpec({ terms: { ...agreementSpec().terms, policyHashes: { [POLICY]: sha256OfJson(policyPut().spec) } } });
+    editPolicy();
+    expect(deploy({ spec })).toMatchObject({ outcome: 'refused', code: 'NotAsAgreed', reason: expect.stringContaining(POLICY) as string });
+    expect(deploy({ spec: { ...spec, terms: agreementSpec().terms } })).toMatchObject({ outcome: 'refused', code: 'BadPartySignature' });
+    chain.run('operator', 'policy.put', policyPut(POLICY, { generation: 3 }));
+    expect(deploy({ spec })).toMatchObject({ code: 'Deployed' });
+  });
+
   it('puts an agreement that all parties signed in force', () => {
     const hash = agreementHash(agreementSpec());
     expect(deploy()).toMatchObject({ outcome: 'applied', code: 'Deployed', details: { hash }, object: { kind: 'Agreement', name: 'payments' } });

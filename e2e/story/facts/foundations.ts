@@ -1,5 +1,7 @@
 // The first facts: a cluster registers, an agreement signed by its parties is deployed, policies and rules become active.
-import { readFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { stringify } from 'yaml';
 import type { Agreement } from '../../../api/index.js';
 import { accepted, type StoryKind, type StoryObject } from '../clusterAccess.js';
 import type { Fact, StoryContext } from '../fact.js';
@@ -22,9 +24,11 @@ export async function clusterRegisters(story: StoryContext): Promise<Fact> {
   };
 }
 
+const POLICIES = ['20-cluster-resource-limits', '21-geographic-data-sovereignty', '22-encryption-in-transit'];
+
 export async function policiesBecomeActive(story: StoryContext): Promise<Fact> {
   const { access } = story;
-  const files = ['20-cluster-resource-limits', '21-geographic-data-sovereignty', '22-encryption-in-transit', '30-eu-to-eu', '31-eu-to-us-internal', '32-restricted-to-us'];
+  const files = [...POLICIES, '30-eu-to-eu', '31-eu-to-us-internal', '32-restricted-to-us'];
   const objects = files.map((file) => story.example(`${file}.yaml`));
   for (const object of objects) await accepted(access.apply(object));
   const active = [];
@@ -45,16 +49,26 @@ function withKeys(story: StoryContext, agreement: Agreement): StoryObject & Agre
   return agreement as StoryObject & Agreement;
 }
 
+/** Flags by which the parties sign for the text of the required policies; a network with protocol version 1 knows their names alone. */
+function forTheirText(story: StoryContext): string[] {
+  if ((story.client.policySet().protocol ?? 1) < 2) return [];
+  const file = path.join(story.storyDir, 'required-policies.yaml');
+  mkdirSync(story.storyDir, { recursive: true });
+  writeFileSync(file, POLICIES.map((name) => stringify(story.example(`${name}.yaml`))).join('---\n'));
+  return ['--policies', file];
+}
+
 export async function agreementIsDeployed(story: StoryContext): Promise<Fact> {
   const { access } = story;
   const draft = withKeys(story, story.example('40-payments-agreement.yaml') as unknown as Agreement);
   const parties = draft.spec.parties.map(({ name }) => name);
-  const signed = await signObject(story, draft, parties.map((party) => ['agreement', 'sign', '--party', party, '--key', story.keyFile(party)]));
+  const policies = forTheirText(story);
+  const signed = await signObject(story, draft, parties.map((party) => ['agreement', 'sign', '--party', party, '--key', story.keyFile(party), ...policies]));
   await accepted(access.apply(signed));
   const agreement = await waitForResource(access, ['Agreement', signed.metadata.name], ({ status }) => status?.state === 'InForce');
   return {
     title: 'An Agreement, signed by its parties bank and processor, is deployed',
-    command: 'kubectl enc agreement sign examples/40-payments-agreement.yaml --party bank --key bank.key …; kubectl apply -f …',
+    command: 'kubectl enc agreement sign examples/40-payments-agreement.yaml --party bank --key bank.key --policies examples/ …; kubectl apply -f …',
     holds: true,
     verdict: 'InForce',
     reason: `both signatures over agreement hash ${agreement.status?.hash ?? ''} were checked by every validator; the policies it names can no longer be changed by the cluster's administrator`,

@@ -1,0 +1,32 @@
+// Which text of its required policies an Agreement is signed for: by name alone it would pin whatever the cluster's administrator has made of them when it is deployed (ADR 3).
+import { otherThanAgreed } from '../../api/agreementSubject.js';
+import type { AgreementSpec } from '../../api/index.js';
+import { hashOfJson } from '../../chain/client/hashOfJson.js';
+import { CliError } from '../bpci/cliError.js';
+import { policiesOf } from './manifests/policiesOf.js';
+import { readManifests } from './manifests/readManifests.js';
+
+const FLAG = '--policies';
+
+const withoutHash = ({ terms }: AgreementSpec): string[] => terms.requiredPolicies.filter((name) => !Object.hasOwn(terms.policyHashes ?? {}, name));
+
+/** `terms.policyHashes` for the policies in these files and folders. Throws CliError when one is not there, or is not what the agreement or its signatures are for. */
+export function agreedHashes(spec: AgreementSpec, files: readonly string[]): Record<string, string> {
+  const { policies } = policiesOf(readManifests(FLAG, files).filter(({ kind }) => kind === 'BisoPolicy'));
+  const hashes = new Map(policies.map((policy) => [policy.name, hashOfJson(policy.spec)]));
+  const absent = spec.terms.requiredPolicies.filter((name) => !hashes.has(name));
+  if (absent.length > 0) throw new CliError(`${FLAG}: has no BisoPolicy ${absent.join(', ')}, which the agreement requires; name the file of each`);
+  const other = otherThanAgreed(spec.terms, (name) => hashes.get(name));
+  if (other.length > 0) throw new CliError(`${FLAG}: the agreement is for another text of BisoPolicy ${other.join(', ')} than yours; get the one that spec.terms.policyHashes names, and read it`, 1);
+  const signers = spec.signatures.map(({ party }) => party);
+  if (signers.length > 0 && withoutHash(spec).length > 0)
+    throw new CliError(`${FLAG}: ${signers.join(' and ')} signed for any text of BisoPolicy ${withoutHash(spec).join(', ')}; take spec.signatures out, sign, and have the others sign again`, 1);
+  return Object.fromEntries(spec.terms.requiredPolicies.map((name) => [name, hashes.get(name)!]));
+}
+
+/** For who signs without files: what the signature then leaves open. */
+export function unreadPolicies(spec: AgreementSpec): string[] {
+  const names = withoutHash(spec);
+  if (names.length > 0) return [`signed for whatever text BisoPolicy ${names.join(', ')} has at deployment; with ${FLAG} FILE, for yours alone`];
+  return spec.terms.requiredPolicies.length > 0 ? [`spec.terms.policyHashes was not compared with policies that you have read; ${FLAG} FILE does that`] : [];
+}
