@@ -1,11 +1,14 @@
 // What a former leader leaves to the next one, with whom it shares the copies of the cluster; and what a change of policies calls for.
 import { randomUUID } from 'node:crypto';
-import { expect, it, vi } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
+import type { TrafficRule } from '../api/index.js';
 import { FINALIZER } from '../api/labels.js';
 import { sample } from '../api/testing/samples.js';
 import type { ChainClient } from '../chain/client/types.js';
+import type { PolicyChange } from '../chain/governanceTypes.js';
+import { DAY, GovernedChain, governedGenesis } from '../chain/ledger/testing/governedChain.js';
 import { ReadyChain } from '../chain/ledger/testing/readyChain.js';
-import { clusterPut, nodeCommit, nodeReport, rulePut } from '../chain/ledger/testing/samplePayloads.js';
+import { agreementDeploy, clusterPut, nodeCommit, nodeReport, podFacts, rulePut } from '../chain/ledger/testing/samplePayloads.js';
 import { TestChain } from '../chain/ledger/testing/testChain.js';
 import type { Genesis, Payloads } from '../chain/types.js';
 import { createInformers } from './informers.js';
@@ -229,4 +232,61 @@ it('closes the flows of pods whose namespace it hears of after them, and makes i
   await vi.waitFor(() => expect(written).toContainEqual(expect.stringContaining('/networkpolicies/enc-flows-restricted-eu')), 5_000);
   await vi.waitFor(() => expect(written).toContainEqual(expect.stringContaining('/deployments/')), 5_000);
   await operator.stop();
+});
+
+it('tells, while it leads, when the agreement of an admitted pod ends', async () => {
+  const ledger = new ReadyChain();
+  const client = new MemoryChain(ledger);
+  const { name, spec } = agreementDeploy();
+  ledger.run('operator', 'agreement.deploy', agreementDeploy());
+  expect(ledger.admit('pod-1', { data: { ...podFacts().data!, agreements: [name] } })).toMatchObject({ code: 'Admitted' });
+  const [api, logger, metrics] = [clusterOf({}), silentLogger(), createMetrics()];
+  const operator = new Operator({ api, client, genesis: ledger.genesis, logger, metrics, informers: createInformers(api, logger, metrics), books: new PodBooks(client, logger), identity: 'one' });
+  const expiry = async () => (await metrics.agreementExpiry.get()).values[0]!.value;
+  await operator.start();
+  await vi.waitFor(async () => expect(await expiry()).toBe(Date.parse(spec.terms.validUntil) / 1_000), 10_000);
+  await operator.stop();
+  expect(await expiry()).toBe(0);
+});
+
+describe('after a vote', () => {
+  const NAME = 'eu-to-us';
+  const put = rulePut(NAME);
+  const voted = { ...put.spec, priority: 7 };
+
+  /** What the operator comes to say of a TrafficRule whose object stays as it was. */
+  async function statusAfter(change: PolicyChange) {
+    const ledger = new GovernedChain(governedGenesis({ protocol: 2 }));
+    const client = new MemoryChain(ledger);
+    ledger.run('operator', 'rule.put', put);
+    ledger.vote(ledger.propose({ kind: 'PolicyChange', changes: [change] }).transactionId, [0, 1, 2]);
+    ledger.pass(7 * DAY);
+    const rule = { ...sample('TrafficRule'), metadata: { name: NAME, uid: put.uid, generation: 1, resourceVersion: '1', finalizers: [FINALIZER] }, spec: put.spec };
+    let status: TrafficRule['status'];
+    const api = clusterOf({ [RESOURCES.TrafficRule.collection]: rule }, (path, object) => (status = path.includes('trafficrules') ? (object as TrafficRule).status : status));
+    const [logger, metrics] = [silentLogger(), createMetrics()];
+    const operator = new Operator({ api, client, genesis: ledger.genesis, logger, metrics, informers: createInformers(api, logger, metrics), books: new PodBooks(client, logger), identity: 'one' });
+    await operator.start();
+    await vi.waitFor(() => expect(status?.state).toBe('Active'), 5_000);
+    vi.spyOn(ledger, 'nextTime', 'get').mockReturnValueOnce(ledger.header.timestamp + 3 * DAY);
+    client.commit([]);
+    await vi.waitFor(() => expect(status?.state).toBe('Refused'), 5_000);
+    await operator.stop();
+    return { ledger, inForce: client.policySet().rules.find(({ name }) => name === NAME)?.spec, message: status!.conditions!.find(({ type }) => type === 'Ready')!.message };
+  }
+
+  it('does not put a rule again that it removed, and lets its object go', async () => {
+    const { ledger, inForce, message } = await statusAfter({ do: 'removeRule', name: NAME });
+    expect(inForce).toBeUndefined();
+    expect(message).toMatch(/was removed by proposal .*; delete the object$/);
+    expect(ledger.run('operator', 'rule.remove', { name: NAME, uid: put.uid })).toMatchObject({ code: 'Absent' });
+  });
+
+  it('does not call the former text of a rule active, and takes the object once it has the new one', async () => {
+    const { ledger, inForce, message } = await statusAfter({ do: 'putRule', name: NAME, spec: voted });
+    expect(inForce).toEqual(voted);
+    expect(message).toMatch(/was put by proposal .*; only another proposal can change or remove it$/);
+    expect(ledger.run('operator', 'rule.put', { ...put, generation: 2, spec: voted })).toMatchObject({ code: 'Updated' });
+    expect(ledger.run('operator', 'rule.put', { ...put, generation: 3 })).toMatchObject({ code: 'GovernedByVote' });
+  });
 });

@@ -6,6 +6,7 @@ import type { ReceiptPredicate } from '../receipts/types.js';
 import { isDeepStrictEqual } from 'node:util';
 import { SCHEDULER_NAME } from '../api/labels.js';
 import { ENFORCES_ANNOTATION } from '../api/networkEnforces.js';
+import { firstUncovered } from './agreement/firstUncovered.js';
 import { createControllers, type Controllers } from './controllers.js';
 import { ValidatorWatch, WINDOW_BLOCKS } from './encCluster/validatorWatch.js';
 import type { ClusterDns } from './enforcement/clusterDns.js';
@@ -153,9 +154,13 @@ export class Operator {
     for (const controller of this.#controllers.all) controller.start();
     this.#watch.start();
     this.#sampler.start();
-    this.#firstSweep = setTimeout(() => void this.#sweep(), FIRST_SWEEP_MS);
-    this.#sweeping = setInterval(() => {
+    const lookOverPods = () => {
       void this.#sweep();
+      this.options.metrics.agreementExpiry.set((firstUncovered(client.policySet(), books.admissions.all(), client.head().timestamp) ?? 0) / 1_000);
+    };
+    this.#firstSweep = setTimeout(lookOverPods, FIRST_SWEEP_MS);
+    this.#sweeping = setInterval(() => {
+      lookOverPods();
       // A former leader may have gone on for some seconds.
       void this.#journal.resume();
       this.#watch.everything();
@@ -169,6 +174,7 @@ export class Operator {
     clearInterval(this.#sweeping);
     clearInterval(this.#listening);
     this.options.metrics.unheardNodes.set(0);
+    this.options.metrics.agreementExpiry.set(0);
     this.#sampler.stop();
     this.#watch.stop();
     this.#feed.stop();
@@ -220,6 +226,8 @@ export class Operator {
     this.#feed.onReceipt((predicate) => {
       for (const node of this.#lostNodes.receipt(predicate)) this.#nodeLostOrBack(node);
       if (predicate.outcome === 'applied') this.#applied(predicate);
+      // A vote may have changed or removed what their objects say is in force.
+      if (predicate.operationType === 'proposal.execute') for (const { addAll } of [bisoPolicies, trafficRules]) addAll();
       this.#addInstructed(this.#controllers.receipts.note(predicate));
     });
     this.#feed.onPolicyChange(() => {

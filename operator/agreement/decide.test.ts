@@ -9,9 +9,10 @@ interface Case {
   signed?: boolean;
   deleting?: boolean;
   onLedger?: { uid?: string; generation?: number; state?: AgreementState };
+  otherTerms?: boolean;
   refused?: boolean;
 }
-function seen({ signed = true, deleting, onLedger, refused }: Case): SeenAgreement {
+function seen({ signed = true, deleting, onLedger, otherTerms = false, refused }: Case): SeenAgreement {
   const object = sample('Agreement');
   Object.assign(object.metadata, { uid: 'u', generation: 3, finalizers: [FINALIZER], ...(deleting ? { deletionTimestamp: 'now' } : {}) });
   if (signed) object.spec.signatures.push({ party: 'processor', signature: 'b'.repeat(128) });
@@ -20,6 +21,7 @@ function seen({ signed = true, deleting, onLedger, refused }: Case): SeenAgreeme
     object,
     hash: 'hash',
     member: onLedger && { kind: 'Agreement', name, uid: 'u', generation: 3, hash: 'spec', state: 'InForce', ...onLedger },
+    otherTerms,
     record: onLedger && { agreementId: 'a', version: '1.0', name, state: 'InForce', height: 5, terminatedBy: [] },
     policyHeight: 7,
     refused: refused ? { generation: 3, policyHeight: 7, code: 'NotPermitted', reason: 'only its parties can terminate it' } : undefined,
@@ -35,6 +37,7 @@ describe('plan', () => {
     ['in force, at another generation: noted', { onLedger: { generation: 2 } }, ['agreement.deploy']],
     ['ended: nothing can be done', { onLedger: { generation: 2, state: 'Expired' } }, []],
     ['in force as another object: deployed, so that the ledger knows this one', { onLedger: { uid: 'other' } }, ['agreement.deploy']],
+    ['other terms are in force under its name and uid: the ledger is asked', { onLedger: {}, otherTerms: true }, ['agreement.deploy']],
     ['refused and nothing changed since', { refused: true }, []],
     ['deleted: the ledger is asked first', { deleting: true, onLedger: { generation: 2 } }, ['agreement.terminate', 'dropFinalizer']],
     ['a deleted draft too', { deleting: true, signed: false }, ['agreement.terminate', 'dropFinalizer']],
@@ -51,6 +54,7 @@ describe('status', () => {
     ['in force', { onLedger: {} }, 'InForce', ['Accepted=True/Finalised', 'Ready=True/InForce']],
     ['expired', { onLedger: { state: 'Expired' } }, 'Expired', ['Accepted=True/Finalised', 'Ready=False/Expired']],
     ['refused', { refused: true }, 'Rejected', ['Accepted=False/NotPermitted', 'Ready=False/Refused']],
+    ['other terms are in force under its name and uid', { onLedger: {}, otherTerms: true, refused: true }, 'Rejected', ['Accepted=False/NotPermitted', 'Ready=False/Refused']],
     ['deleted in force', { deleting: true, onLedger: {}, refused: true }, 'InForce', ['Ready=True/BeingDeleted', 'Removed=False/NotPermitted']],
   ])('%s', (_name, one, state, conditions) => {
     const found = status(seen(one));

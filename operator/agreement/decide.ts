@@ -8,7 +8,8 @@ import { deletionConditions, isInSync, planRegistration, registrationConditions 
 import type { StatusPart } from '../reconcile/resourceReconciler.js';
 import type { SeenAgreement } from './gather.js';
 
-const isDeployed = ({ object, member }: SeenAgreement) => member !== undefined && member.uid === object.metadata.uid;
+const isDeployed = ({ object, member, otherTerms }: SeenAgreement) => member !== undefined && member.uid === object.metadata.uid && !otherTerms;
+const onLedgerOf = ({ member, otherTerms }: SeenAgreement) => (otherTerms ? undefined : member);
 
 /** What the ledger keeps of a deployed agreement does not change with its object, except that the generation is noted while it is in force. */
 const needsNothing = (seen: SeenAgreement) => isDeployed(seen) && (isInSync(seen.object, seen.member) || seen.member!.state !== 'InForce');
@@ -26,7 +27,7 @@ export function plan(seen: SeenAgreement): Plan {
   }
   return planRegistration({
     object,
-    onLedger: member,
+    onLedger: onLedgerOf(seen),
     refused,
     put: transaction('agreement.deploy', { name, uid, generation, spec: object.spec }),
     remove: transaction('agreement.terminate', { name, uid, reason: 'the Agreement was deleted from the cluster' }),
@@ -44,7 +45,7 @@ function conditions(seen: SeenAgreement): ConditionInput[] {
     ];
   }
   if (object.metadata.deletionTimestamp !== undefined) return deletionConditions(member?.state === 'InForce' ? member : undefined, refused);
-  if (!isDeployed(seen)) return registrationConditions({ object, onLedger: member, refused }, '');
+  if (!isDeployed(seen)) return registrationConditions({ object, onLedger: onLedgerOf(seen), refused }, '');
   const inForce = member!.state === 'InForce';
   return [
     {

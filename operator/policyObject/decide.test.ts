@@ -25,6 +25,7 @@ function seen(
   });
   return {
     object,
+    hash: 'h',
     member: onLedger && { kind, name: object.metadata.name, uid: onLedger[0], generation: onLedger[1], hash: 'h' },
     policyHeight: 7,
     refused: refused ? { generation, policyHeight: 7, code: 'RequiredByAgreement', reason: 'payments requires it' } : undefined,
@@ -51,6 +52,13 @@ describe('plan', () => {
     ['deleted, and the ledger refuses', { deleting: true, onLedger: ['u', 1] as [string, number], refused: true }, []],
     ['deleted and held by others only', { deleting: true, held: false }, []],
   ])('%s', (_name, changes, steps) => expect(did(changes)).toEqual(steps));
+
+  it.each([
+    ['PolicyException', 'gone'],
+    ['BisoPolicy', 'u'],
+  ] as const)('deleting a %s, when the ledger has another of its name, removes uid %s', (kind, uid) => {
+    expect(plan(seen({ kind, deleting: true, onLedger: ['gone', 1] })).steps[0]).toMatchObject({ payload: { uid } });
+  });
 
   it('sends the object itself', () => {
     const { object } = seen();

@@ -3,9 +3,9 @@ import type { PolicyException, PolicyExceptionStatus } from '../../api/index.js'
 import { transaction, type Plan, type TransactionStep } from '../reconcile/plan.js';
 import { isInSync, planRegistration, registrationConditions } from '../reconcile/registration.js';
 import type { StatusPart } from '../reconcile/resourceReconciler.js';
-import type { PolicyObject, SeenPolicyObject } from './gather.js';
+import type { SeenPolicyObject } from './gather.js';
 
-function transactions(object: PolicyObject): { put: TransactionStep; remove: TransactionStep } {
+function transactions({ object, member }: SeenPolicyObject): { put: TransactionStep; remove: TransactionStep } {
   const { name, uid = '', generation = 0 } = object.metadata;
   const version = { name, uid, generation };
   switch (object.kind) {
@@ -14,20 +14,27 @@ function transactions(object: PolicyObject): { put: TransactionStep; remove: Tra
     case 'TrafficRule':
       return { put: transaction('rule.put', { ...version, spec: object.spec }), remove: transaction('rule.remove', { name, uid }) };
     case 'PolicyException':
-      return { put: transaction('exception.put', { ...version, spec: object.spec }), remove: transaction('exception.remove', { name, uid }) };
+      // Also that of an object which went while no operator ran, and whose approvals nobody has any more to take its place.
+      return { put: transaction('exception.put', { ...version, spec: object.spec }), remove: transaction('exception.remove', { name, uid: member?.uid ?? uid }) };
   }
 }
 
 const [SECOND_MS, DAY_MS] = [1_000, 86_400_000];
 
+/** A vote changes the text on the ledger, and not the generation. */
+const onLedgerOf = ({ object, hash, member }: SeenPolicyObject) => (isInSync(object, member) && member!.hash !== hash ? undefined : member);
+
 /** Looks again when an exception ends: nothing else tells of it. */
-export function plan({ object, member, refused, leftMs = 0 }: SeenPolicyObject): Plan {
-  const decided = planRegistration({ object, onLedger: member, refused, ...transactions(object) });
+export function plan(seen: SeenPolicyObject): Plan {
+  const { object, refused, leftMs = 0 } = seen;
+  const decided = planRegistration({ object, onLedger: onLedgerOf(seen), refused, ...transactions(seen) });
   return leftMs > 0 ? { againMs: Math.min(DAY_MS, Math.max(SECOND_MS, leftMs)), ...decided } : decided;
 }
 
 /** They all have the same status; only exceptions expire. */
-export function status({ object, member, policyHeight, refused, leftMs = 1 }: SeenPolicyObject, present: PolicyExceptionStatus): StatusPart<PolicyException> {
+export function status(seen: SeenPolicyObject, present: PolicyExceptionStatus): StatusPart<PolicyException> {
+  const { object, policyHeight, refused, leftMs = 1 } = seen;
+  const member = onLedgerOf(seen);
   const inSync = isInSync(object, member);
   const known = present.hash === member?.hash && present.observedGeneration === object.metadata.generation ? present.policyHeight : undefined;
   const since = known ?? policyHeight;

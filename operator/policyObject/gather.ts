@@ -1,5 +1,6 @@
 // What is on the ledger about a BisoPolicy, TrafficRule or PolicyException.
 import type { BisoPolicy, PolicyException, TrafficRule } from '../../api/index.js';
+import { hashOfJson } from '../../chain/client/hashOfJson.js';
 import type { PolicySetMember } from '../../chain/types.js';
 import type { PolicySetReader } from '../ledger/policySetReader.js';
 import type { Refused } from '../ledger/refusalMemory.js';
@@ -8,6 +9,8 @@ export type PolicyObject = BisoPolicy | TrafficRule | PolicyException;
 
 export interface SeenPolicyObject<R extends PolicyObject = PolicyObject> {
   object: R;
+  /** Of its spec. */
+  hash: string;
   /** The member of this kind and name in the current policy set, whatever its uid. */
   member: PolicySetMember | undefined;
   policyHeight: number;
@@ -31,5 +34,5 @@ export async function gather<R extends PolicyObject>(
 ): Promise<SeenPolicyObject<R>> {
   const { member, policyHeight } = await policies.member(object.kind, object.metadata.name, minHeight);
   const left = object.kind === 'PolicyException' ? { leftMs: Date.parse(object.spec.expiresAt) - now() } : {};
-  return { object, member, policyHeight, refused: refused(policyHeight), ...left };
+  return { object, hash: hashOfJson(object.spec), member, policyHeight, refused: refused(policyHeight), ...left };
 }

@@ -37,7 +37,7 @@ export function planRegistration({ object, onLedger, refused, put, remove }: Reg
 export function registrationConditions({ object, onLedger, refused }: Omit<Registration, 'put' | 'remove'>, where: string): ConditionInput[] {
   if (object.metadata.deletionTimestamp !== undefined) return deletionConditions(onLedger, refused);
   if (refused) {
-    const kept = onLedger && onLedger.uid === object.metadata.uid ? `; generation ${onLedger.generation} stays in force` : '';
+    const kept = onLedger && onLedger.uid === object.metadata.uid && refused.code !== 'GovernedByVote' ? `; generation ${onLedger.generation} stays in force` : '';
     const message = `${refused.reason}${kept}`;
     return [
       { type: 'Accepted', status: 'False', reason: refused.code, message },

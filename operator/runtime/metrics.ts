@@ -77,6 +77,7 @@ export function createMetrics() {
       registers,
     }),
     unheardNodes: new Gauge({ name: 'enc_operator_unheard_nodes', help: 'Nodes that are ready in the cluster, and whose heartbeats no longer reach the chain; as the leader sees it.', registers }),
+    agreementExpiry: new Gauge({ name: 'enc_operator_agreement_expiry_seconds', help: 'When the first admitted pod is left without an agreement, since the epoch; 0 when none will be, or this is not the leader.', registers }),
     leader: new Gauge({ name: 'enc_operator_leader', help: '1 while this process holds the lease.', registers }),
     restarts: new Counter({
       name: 'enc_operator_watch_restarts_total',

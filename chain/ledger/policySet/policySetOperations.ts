@@ -93,8 +93,10 @@ function put<K extends Kind>(kind: K, rules: KindRules<K>): OperationKind<PutTyp
     const { name, uid, generation, spec } = payload as Put<K>;
     const hash = sha256OfJson(spec);
     const existing = findMember(state, kind, name);
-    if (existing?.uid === uid && generation <= existing.generation) return sameOrStale(existing, generation, hash);
-    mustNotBeGoverned(state, kind, name);
+    const isKnown = existing?.uid === uid && generation <= existing.generation;
+    // Since version 2 an object can follow the text that a vote gave it, and is told of the vote while it does not.
+    if (protocolAt(state, block.height) >= 2 ? existing?.hash !== hash : !isKnown) mustNotBeGoverned(state, kind, name);
+    if (isKnown) return sameOrStale(existing, generation, hash);
     if (existing?.hash !== hash) mustBeAllowed(kind, rules, { state, block }, payload as Put<K>);
     putMember(state, block, { kind, name, uid, generation }, spec);
     if ('breakGlass' in spec && kind === 'PolicyException') return glassBroken(name, spec as PolicyExceptionSpec, { hash, policyHeight: block.height });
@@ -152,10 +154,12 @@ const exceptionRules: KindRules<'PolicyException'> = {
 
 const governedKey = (kind: Kind, name: string) => `governed/${kind}/${name}`;
 
-/** What a vote has put, a vote alone changes (agreement 5.3). */
+/** What a vote has put or removed, a vote alone changes (agreement 5.3). */
 function mustNotBeGoverned(state: Overlay, kind: Kind, name: string): void {
   const by = state.read<{ proposal: string }>(governedKey(kind, name));
-  if (by) throw new Refusal('GovernedByVote', `${kind} ${name} was put by proposal ${by.proposal}; only another proposal can change or remove it`);
+  if (!by) return;
+  if (!findMember(state, kind, name)) throw new Refusal('GovernedByVote', `${kind} ${name} was removed by proposal ${by.proposal}; only another proposal can put it again; delete the object`);
+  throw new Refusal('GovernedByVote', `${kind} ${name} was put by proposal ${by.proposal}; only another proposal can change or remove it`);
 }
 
 const VOTED = {
@@ -185,7 +189,9 @@ export function changePolicyMember(state: Overlay, block: BlockContext, change: 
     return;
   }
   if (existing) removeMember(state, block, existing);
-  if (state.get(governedKey(kind, name)) !== undefined) state.remove(governedKey(kind, name));
+  // The object is still in its cluster: under version 1 the operator puts it again.
+  if (protocolAt(state, block.height) >= 2) state.write(governedKey(kind, name), { proposal });
+  else if (state.get(governedKey(kind, name)) !== undefined) state.remove(governedKey(kind, name));
 }
 
 export const policySetOperations: OperationTable<PutType | RemoveType> = {
