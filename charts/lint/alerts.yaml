@@ -21,6 +21,9 @@ tests:
       - { series: 'enc_operator_leader{pod="operator-1"}', values: 0x11 1x170 }
       - { series: enc_operator_hidden_pods_total, values: 0x180 }
       - { series: enc_operator_unheard_nodes, values: 0x10 3x10 0x160 }
+      - { series: 'enc_operator_agreement_expiry_seconds{pod="operator-0"}', values: 0x180 }
+      - { series: 'enc_operator_agreement_expiry_seconds{pod="operator-1"}', values: 0x60 2700000x119 }
+      - { series: bpci_heap_used_ratio, values: 0.7x80 0.5 0.7x98 }
       - { series: 'enc_operator_passes_total{controller="NetworkPolicy",result="acted"}', values: 0+1x180 }
       - { series: 'enc_operator_passes_total{controller="NetworkPolicy",result="Conflict"}', values: 0x10 1x170 }
       - { series: 'enc_operator_passes_total{controller="Scheduler",result="NotAdmitted"}', values: 0+1x180 }
@@ -45,6 +48,9 @@ tests:
       - { series: 'enc_operator_leader{pod="operator-0"}', values: 1x19 0x160 }
       - { series: enc_operator_hidden_pods_total, values: 0x19 1x160 }
       - { series: enc_operator_unheard_nodes, values: 0x19 3x160 }
+      - { series: 'enc_operator_agreement_expiry_seconds{pod="operator-0"}', values: 0x19 2500000x160 }
+      - { series: 'enc_operator_agreement_expiry_seconds{pod="operator-1"}', values: 0x180 }
+      - { series: bpci_heap_used_ratio, values: 0.5x19 0.7x160 }
       # Tried again once a minute.
       - { series: 'enc_operator_passes_total{controller="NetworkPolicy",result="Forbidden"}', values: _x20 1+0.5x160 }
     promql_expr_test:
@@ -62,7 +68,9 @@ tests:
           - { labels: '{alertname="VolumeFilling"}', value: 20 }
           - { labels: '{alertname="NetworkPolicyFailing"}', value: 20.5 }
           - { labels: '{alertname="NodesUnheard"}', value: 25 }
+          - { labels: '{alertname="AgreementExpiry"}', value: 25 }
           - { labels: '{alertname="PolicyViolations"}', value: 29.5 }
+          - { labels: '{alertname="HeapFilling"}', value: 70 }
           - { labels: '{alertname="CertificateExpiry"}', value: 70 }
 
   - name: programs that have ended report nothing

@@ -73,6 +73,21 @@ spec:
           annotations:
             summary: {{ "The volume of {{ $labels.pod }} is 80 % full. The others fill at the same pace, and without room no block is decided." | quote }}
             runbook_url: {{ $runbooks }}/volume-filling.md
+        - alert: HeapFilling
+          expr: bpci_heap_used_ratio > 0.6
+          # Garbage is gone by then.
+          for: 1h
+          labels: { severity: warning }
+          annotations:
+            summary: {{ "The heap of {{ $labels.pod }} is 60 % full. All validators hold the same, and run out of memory at the same time." | quote }}
+            runbook_url: {{ $runbooks }}/heap-filling.md
+        - alert: AgreementExpiry
+          expr: max(enc_operator_agreement_expiry_seconds > 0) - time() < 30 * 86400
+          for: 15m
+          labels: { severity: warning }
+          annotations:
+            summary: An agreement that pods run under ends within 30 days, and they name no successor.
+            runbook_url: {{ $runbooks }}/agreement-expiry.md
         - alert: ReceiptsBehind
           expr: max(bpci_mempool_transactions) > 1000
           for: 2m
