@@ -286,6 +286,7 @@ describe('after a vote', () => {
     const { ledger, inForce, message } = await statusAfter({ do: 'putRule', name: NAME, spec: voted });
     expect(inForce).toEqual(voted);
     expect(message).toMatch(/was put by proposal .*; only another proposal can change or remove it$/);
+    expect(ledger.run('operator', 'rule.put', { ...put, uid: 'another', spec: voted })).toMatchObject({ code: 'GovernedByVote' });
     expect(ledger.run('operator', 'rule.put', { ...put, generation: 2, spec: voted })).toMatchObject({ code: 'Updated' });
     expect(ledger.run('operator', 'rule.put', { ...put, generation: 3 })).toMatchObject({ code: 'GovernedByVote' });
   });

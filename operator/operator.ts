@@ -226,8 +226,8 @@ export class Operator {
     this.#feed.onReceipt((predicate) => {
       for (const node of this.#lostNodes.receipt(predicate)) this.#nodeLostOrBack(node);
       if (predicate.outcome === 'applied') this.#applied(predicate);
-      // A vote may have changed or removed what their objects say is in force.
-      if (predicate.operationType === 'proposal.execute') for (const { addAll } of [bisoPolicies, trafficRules]) addAll();
+      // A vote may have changed or removed what their objects say is in force. Under protocol version 1 a pass would put back what it removed.
+      if (predicate.operationType === 'proposal.execute' && (this.options.client.policySet().protocol ?? 1) >= 2) for (const { addAll } of [bisoPolicies, trafficRules]) addAll();
       this.#addInstructed(this.#controllers.receipts.note(predicate));
     });
     this.#feed.onPolicyChange(() => {

@@ -55,6 +55,7 @@ describe('status', () => {
     ['expired', { onLedger: { state: 'Expired' } }, 'Expired', ['Accepted=True/Finalised', 'Ready=False/Expired']],
     ['refused', { refused: true }, 'Rejected', ['Accepted=False/NotPermitted', 'Ready=False/Refused']],
     ['other terms are in force under its name and uid', { onLedger: {}, otherTerms: true, refused: true }, 'Rejected', ['Accepted=False/NotPermitted', 'Ready=False/Refused']],
+    ['deleted while other terms are in force', { deleting: true, onLedger: {}, otherTerms: true, refused: true }, 'Rejected', ['Ready=False/BeingDeleted', 'Removed=False/NotPermitted']],
     ['deleted in force', { deleting: true, onLedger: {}, refused: true }, 'InForce', ['Ready=True/BeingDeleted', 'Removed=False/NotPermitted']],
   ])('%s', (_name, one, state, conditions) => {
     const found = status(seen(one));

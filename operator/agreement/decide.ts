@@ -44,7 +44,7 @@ function conditions(seen: SeenAgreement): ConditionInput[] {
       { type: 'Ready', status: 'False', reason: 'Draft', message },
     ];
   }
-  if (object.metadata.deletionTimestamp !== undefined) return deletionConditions(member?.state === 'InForce' ? member : undefined, refused);
+  if (object.metadata.deletionTimestamp !== undefined) return deletionConditions(member?.state === 'InForce' ? onLedgerOf(seen) : undefined, refused);
   if (!isDeployed(seen)) return registrationConditions({ object, onLedger: onLedgerOf(seen), refused }, '');
   const inForce = member!.state === 'InForce';
   return [

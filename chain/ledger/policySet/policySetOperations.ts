@@ -93,9 +93,10 @@ function put<K extends Kind>(kind: K, rules: KindRules<K>): OperationKind<PutTyp
     const { name, uid, generation, spec } = payload as Put<K>;
     const hash = sha256OfJson(spec);
     const existing = findMember(state, kind, name);
-    const isKnown = existing?.uid === uid && generation <= existing.generation;
+    const isOwn = existing?.uid === uid;
+    const isKnown = isOwn && generation <= existing.generation;
     // Since version 2 an object can follow the text that a vote gave it, and is told of the vote while it does not.
-    if (protocolAt(state, block.height) >= 2 ? existing?.hash !== hash : !isKnown) mustNotBeGoverned(state, kind, name);
+    if (protocolAt(state, block.height) >= 2 ? !isOwn || existing.hash !== hash : !isKnown) mustNotBeGoverned(state, kind, name);
     if (isKnown) return sameOrStale(existing, generation, hash);
     if (existing?.hash !== hash) mustBeAllowed(kind, rules, { state, block }, payload as Put<K>);
     putMember(state, block, { kind, name, uid, generation }, spec);

@@ -49,9 +49,10 @@ function withKeys(story: StoryContext, agreement: Agreement): StoryObject & Agre
   return agreement as StoryObject & Agreement;
 }
 
-/** Flags by which the parties sign for the text of the required policies; a network with protocol version 1 knows their names alone. */
-function forTheirText(story: StoryContext): string[] {
-  if ((story.client.policySet().protocol ?? 1) < 2) return [];
+/** Flags by which the parties sign for the text of the required policies; protocol version 1 knows their names alone, and what was deployed so cannot be changed. */
+function forTheirText(story: StoryContext, agreement: string): string[] {
+  const { protocol = 1, agreements } = story.client.policySet();
+  if (protocol < 2 || agreements.some(({ name, spec }) => name === agreement && !spec.terms.policyHashes)) return [];
   const file = path.join(story.storyDir, 'required-policies.yaml');
   mkdirSync(story.storyDir, { recursive: true });
   writeFileSync(file, POLICIES.map((name) => stringify(story.example(`${name}.yaml`))).join('---\n'));
@@ -62,7 +63,7 @@ export async function agreementIsDeployed(story: StoryContext): Promise<Fact> {
   const { access } = story;
   const draft = withKeys(story, story.example('40-payments-agreement.yaml') as unknown as Agreement);
   const parties = draft.spec.parties.map(({ name }) => name);
-  const policies = forTheirText(story);
+  const policies = forTheirText(story, draft.metadata.name);
   const signed = await signObject(story, draft, parties.map((party) => ['agreement', 'sign', '--party', party, '--key', story.keyFile(party), ...policies]));
   await accepted(access.apply(signed));
   const agreement = await waitForResource(access, ['Agreement', signed.metadata.name], ({ status }) => status?.state === 'InForce');
