@@ -24,6 +24,13 @@ it('makes none where one is, and says so', async () => {
   await expect(createNetwork(network)).rejects.toThrow('holds a network already; nothing was overwritten');
 });
 
+it('names the hidden folder that a killed run has left, and leaves it there', async () => {
+  const dataDir = temporaryDirectory();
+  mkdirSync(path.join(dataDir, '.4711.tmp'));
+  await expect(createNetwork({ ...settings, dataDir, accounts: [], ports: portsOf(21_001, 21_101), peers: [] })).rejects.toThrow('holds .4711.tmp, a network that was begun and not finished; empty the directory');
+  expect(readdirSync(dataDir)).toEqual(['.4711.tmp']);
+});
+
 it('makes none whose validators could not listen', async () => {
   const network = { ...settings, validators: 4, dataDir: path.join(temporaryDirectory(), 'network'), accounts: [], peers: [] };
   await expect(createNetwork({ ...network, ports: portsOf(65_500, 21_101) })).rejects.toThrow('above 65535; choose a lower one');

@@ -87,11 +87,7 @@ export async function createNetwork(network: NewNetwork): Promise<Genesis> {
   const { dataDir, validators, ports, peers } = network;
   if (peers.length === 0) mustNotCollide(ports, validators);
   const isThere = existsSync(dataDir);
-  // A new volume has a folder of its file system's own.
-  if (isThere && readdirSync(dataDir).some((name) => name !== 'lost+found')) {
-    const holds = existsSync(genesisFile(dataDir)) ? 'holds a network already' : 'is not empty and holds no network';
-    throw new CliError(`--data-dir ${dataDir}: the directory ${holds}; nothing was overwritten, name another one`);
-  }
+  if (isThere) mustBeEmpty(dataDir);
   const parent = path.dirname(path.resolve(dataDir));
   const temporary = isThere ? path.join(dataDir, `.${process.pid}.tmp`) : path.join(parent, `.${path.basename(dataDir)}.${process.pid}.tmp`);
   await makeDirectory(disk, path.join(temporary, 'keys')).catch((cause: unknown) => {
@@ -108,6 +104,17 @@ export async function createNetwork(network: NewNetwork): Promise<Genesis> {
   } finally {
     rmSync(temporary, { recursive: true, force: true });
   }
+}
+
+function mustBeEmpty(dataDir: string): void {
+  // A new volume has a folder of its file system's own.
+  const names = readdirSync(dataDir).filter((name) => name !== 'lost+found');
+  if (names.length === 0) return;
+  const at = `--data-dir ${dataDir}: the directory`;
+  if (existsSync(genesisFile(dataDir))) throw new CliError(`${at} holds a network already; nothing was overwritten, name another one`);
+  const unfinished = names.find((name) => /^\.\d+\.tmp$/.test(name));
+  if (unfinished) throw new CliError(`${at} holds ${unfinished}, a network that was begun and not finished; empty the directory if no other bpci is writing it, or name another one`);
+  throw new CliError(`${at} is not empty and holds no network; nothing was overwritten, name another one`);
 }
 
 /** Nothing can take the place of a volume or of the working directory. The genesis comes last: without it there is no network. */
