@@ -1,7 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import type { NodeStatus } from '../../chain/node/api/context.js';
 import type { NodeRecord } from '../../chain/types.js';
-import { byRegion, statusText, type EncStatus } from './statusCommand.js';
+import { anAgreement, aPolicySet } from '../../policy/testing/builders.js';
+import type { PolicySet } from '../../policy/types.js';
+import { byRegion, statusText, withoutObject, type EncStatus } from './statusCommand.js';
 import { viewsOf } from './validatorViews.js';
 
 const answer = (index: number, changes: Partial<NodeStatus> = {}): NodeStatus => ({
@@ -43,7 +45,9 @@ const status: EncStatus = {
   policies: ['sovereignty'],
   rules: [],
   agreements: [{ name: 'payments', state: 'InForce' }, { name: 'old', state: 'Expired' }],
-  resources: [{ kind: 'Workload', name: 'shop/cart', state: 'Running', message: '' }],
+  exceptions: [{ name: 'migration', expiresAt: '2027-01-01T00:00:00Z' }],
+  withoutObject: [{ kind: 'PolicyException', name: 'migration' }],
+  resources: [{ kind: 'Workload', name: 'shop/cart', uid: 'u', state: 'Running', message: '' }],
 };
 
 describe('statusText', () => {
@@ -53,11 +57,24 @@ describe('statusText', () => {
     ['policies with their height', /policies +sovereignty \(set of block 5\)/],
     ['defaults', /traffic rules +none: the defaults decide/],
     ['agreements in force and ended', /agreements +payments; ended: old \(Expired\)/],
+    ['exceptions with their end', /exceptions +migration \(until 2027-01-01T00:00:00Z\)/],
+    ['what has no object', /without an object in this cluster: PolicyException migration$/],
     ['nodes by region', /EU +2 +2 +1000m of 8000m +4\nUS +1 +0 +500m of 4000m +2/],
     ['resources', /Workload +shop\/cart +Running/],
   ])('shows %s', (_name, pattern) => expect(statusText(status)).toMatch(pattern));
 
   it('says why the cluster\'s part is missing', () => {
-    expect(statusText({ ...status, resources: null, clusterFault: 'no kubeconfig was found' })).toMatch(/resources: no kubeconfig was found$/);
+    expect(statusText({ ...status, withoutObject: [], resources: null, clusterFault: 'no kubeconfig was found' })).toMatch(/resources: no kubeconfig was found$/);
   });
+});
+
+it('finds what is in force without an object, and nothing that has ended', () => {
+  const member = (name: string, spec = {}) => ({ name, uid: `uid-${name}`, generation: 1, spec });
+  const set = aPolicySet({
+    agreements: [anAgreement('lost'), { ...anAgreement('ended'), state: 'Terminated' }],
+    policies: [member('kept'), member('made-again')],
+    exceptions: [member('open', { expiresAt: '1970-01-01T00:00:02Z' }), member('over', { expiresAt: '1970-01-01T00:00:01Z' })],
+  } as Partial<PolicySet>);
+  const objects = [{ uid: 'uid-kept', name: 'kept' }, { uid: 'another', name: 'made-again' }, ...set.clusters];
+  expect(withoutObject(set, 1_000, objects)).toEqual([{ kind: 'Agreement', name: 'lost' }, { kind: 'BisoPolicy', name: 'made-again' }, { kind: 'PolicyException', name: 'open' }]);
 });

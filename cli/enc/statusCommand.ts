@@ -1,8 +1,9 @@
 // kubectl enc status: the chain, its validators, the nodes by region, what is in force, and the enc resources of the cluster.
 import type { Command } from 'commander';
-import { API_VERSION, KINDS, PLURALS } from '../../api/labels.js';
+import { API_VERSION, KINDS, PLURALS, type Kind } from '../../api/labels.js';
 import { validatorsAt } from '../../chain/client/validatorsAt.js';
 import type { NodeRecord } from '../../chain/types.js';
+import type { Named, PolicySet } from '../../policy/types.js';
 import { facts, table, timeOf } from '../bpci/table.js';
 import { openCluster } from './clusterReader.js';
 import { kubeconfigFile } from './config.js';
@@ -13,6 +14,7 @@ import { withChain, type OpenChain } from './withChain.js';
 interface Resource {
   kind: string;
   name: string;
+  uid: string;
   state: string;
   message: string;
 }
@@ -23,6 +25,10 @@ export interface EncStatus {
   policies: string[];
   rules: string[];
   agreements: { name: string; state: string }[];
+  /** Those that have not expired. */
+  exceptions: { name: string; expiresAt: string }[];
+  /** In force on the chain, but no object of the cluster; none where the cluster did not answer. */
+  withoutObject: { kind: Kind; name: string }[];
   /** null: the cluster was not asked or did not answer; `clusterFault` says why. */
   resources: Resource[] | null;
   clusterFault?: string;
@@ -42,7 +48,8 @@ async function gather({ client, endpoints }: OpenChain, flags: CommonFlags): Pro
     client.listState<NodeRecord>('node/'),
     resourcesOf(flags),
   ]);
-  const { policyHeight, policies, rules, agreements } = client.policySet();
+  const set = client.policySet();
+  const { policyHeight, policies, rules, agreements } = set;
   const { height, timestamp, chainId } = client.head();
   return {
     chain: { chainId, height, time: timestamp, policyHeight },
@@ -51,8 +58,25 @@ async function gather({ client, endpoints }: OpenChain, flags: CommonFlags): Pro
     policies: policies.map(({ name }) => name),
     rules: rules.map(({ name }) => name),
     agreements: agreements.map(({ name, state }) => ({ name, state })),
+    exceptions: unexpired(set, timestamp).map(({ name, spec }) => ({ name, expiresAt: spec.expiresAt })),
+    withoutObject: cluster.resources ? withoutObject(set, timestamp, cluster.resources) : [],
     ...cluster,
   };
+}
+
+const unexpired = ({ exceptions = [] }: PolicySet, time: number) => exceptions.filter(({ spec }) => Date.parse(spec.expiresAt) > time);
+
+/** By uid: another object of the same name does not stand for it. */
+export function withoutObject(set: PolicySet, time: number, resources: readonly Pick<Resource, 'uid'>[]): EncStatus['withoutObject'] {
+  const uids = new Set(resources.map(({ uid }) => uid));
+  const inForce: [Kind, Named<unknown>[]][] = [
+    ['EncCluster', set.clusters],
+    ['Agreement', set.agreements.filter(({ state }) => state === 'InForce')],
+    ['BisoPolicy', set.policies],
+    ['TrafficRule', set.rules],
+    ['PolicyException', unexpired(set, time)],
+  ];
+  return inForce.flatMap(([kind, members]) => members.filter(({ uid }) => !uids.has(uid)).map(({ name }) => ({ kind, name })));
 }
 
 export function byRegion(nodes: readonly NodeRecord[]): EncStatus['regions'] {
@@ -73,7 +97,7 @@ export function byRegion(nodes: readonly NodeRecord[]): EncStatus['regions'] {
 
 interface Listed {
   items: {
-    metadata: { name: string; namespace?: string };
+    metadata: { name: string; uid: string; namespace?: string };
     status?: { state?: string; phase?: string; message?: string; conditions?: { status: string; reason: string; message: string }[] };
   }[];
 }
@@ -96,6 +120,7 @@ function resourceOf(kind: string, { metadata, status = {} }: Listed['items'][num
   return {
     kind,
     name: [metadata.namespace, metadata.name].filter(Boolean).join('/'),
+    uid: metadata.uid,
     state: status.state ?? status.phase ?? 'not reconciled yet',
     message: status.message ?? (unmet ? `${unmet.reason}: ${unmet.message}` : ''),
   };
@@ -103,7 +128,7 @@ function resourceOf(kind: string, { metadata, status = {} }: Listed['items'][num
 
 const listOr = (names: readonly string[], none: string) => (names.length === 0 ? none : names.join(', '));
 
-export function statusText({ chain, validators, regions, policies, rules, agreements, resources, clusterFault }: EncStatus): string {
+export function statusText({ chain, validators, regions, policies, rules, agreements, exceptions, withoutObject: strays, resources, clusterFault }: EncStatus): string {
   const missing = validators.filter(({ state }) => state !== 'running');
   const halted = validators.find(({ haltedSince }) => haltedSince !== null)?.haltedSince;
   const inForce = agreements.filter(({ state }) => state === 'InForce').map(({ name }) => name);
@@ -114,6 +139,7 @@ export function statusText({ chain, validators, regions, policies, rules, agreem
     ['policies', `${listOr(policies, 'none')} (set of block ${chain.policyHeight})`],
     ['traffic rules', listOr(rules, 'none: the defaults decide')],
     ['agreements', `${listOr(inForce, 'none in force')}${ended.length > 0 ? `; ended: ${ended.join(', ')}` : ''}`],
+    ['exceptions', listOr(exceptions.map(({ name, expiresAt }) => `${name} (until ${expiresAt})`), 'none')],
   ]);
   const nodes = regions.length === 0
     ? 'no node has committed resources yet'
@@ -121,5 +147,6 @@ export function statusText({ chain, validators, regions, policies, rules, agreem
   const objects = resources === null
     ? `resources: ${clusterFault}`
     : resources.length === 0 ? 'no enc resources in the cluster' : table([['KIND', 'NAME', 'STATE', 'MESSAGE'], ...resources.map(({ kind, name, state, message }) => [kind, name, state, message])]);
-  return [overview, nodes, objects].join('\n\n');
+  const warning = strays.length === 0 ? [] : [`In force on the chain without an object in this cluster: ${strays.map(({ kind, name }) => `${kind} ${name}`).join(', ')}`];
+  return [overview, nodes, objects, ...warning].join('\n\n');
 }
