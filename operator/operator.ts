@@ -2,6 +2,7 @@
 import type { Workload } from '../api/index.js';
 import type { ChainClient } from '../chain/client/types.js';
 import { stateKeys, type Genesis, type NodeRecord } from '../chain/types.js';
+import { protocolOf } from '../policy/types.js';
 import type { ReceiptPredicate } from '../receipts/types.js';
 import { isDeepStrictEqual } from 'node:util';
 import { SCHEDULER_NAME } from '../api/labels.js';
@@ -227,7 +228,7 @@ export class Operator {
       for (const node of this.#lostNodes.receipt(predicate)) this.#nodeLostOrBack(node);
       if (predicate.outcome === 'applied') this.#applied(predicate);
       // A vote may have changed or removed what their objects say is in force. Under protocol version 1 a pass would put back what it removed.
-      if (predicate.operationType === 'proposal.execute' && (this.options.client.policySet().protocol ?? 1) >= 2) for (const { addAll } of [bisoPolicies, trafficRules]) addAll();
+      if (predicate.operationType === 'proposal.execute' && protocolOf(this.options.client.policySet()) >= 2) for (const { addAll } of [bisoPolicies, trafficRules]) addAll();
       this.#addInstructed(this.#controllers.receipts.note(predicate));
     });
     this.#feed.onPolicyChange(() => {

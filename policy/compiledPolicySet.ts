@@ -7,7 +7,7 @@ import type { Functions } from './expressionFunctions.js';
 import type { ExpressionUse } from './expressionVariables.js';
 import { anyRegion, concernsRegion, coversRegion } from './regions.js';
 import { firstNeed, labelKeys, RuleIndex, selectorKeys } from './ruleIndex.js';
-import type { AdmissionFacts, Classification, DataFacts, Light, Named, PolicySet } from './types.js';
+import { protocolOf, type AdmissionFacts, type Classification, type DataFacts, type Light, type Named, type PolicySet } from './types.js';
 
 export interface CompiledBisoRule {
   policy: Named<BisoPolicySpec>;
@@ -127,7 +127,7 @@ const endKeys = (end: OtherEnd) => (end ? [...labelKeys('end', end.labels), ...l
 const asksForMore = ({ rule, expression }: CompiledBisoRule) => rule.match?.nodeSelector !== undefined || (expression?.ok === true && expression.expression.needsNode === 'node');
 
 function compile(set: PolicySet): CompiledPolicySet {
-  const functions: Functions = (set.protocol ?? 1) >= 2 ? 'own' : 'former';
+  const functions: Functions = protocolOf(set) >= 2 ? 'own' : 'former';
   const biso = set.policies.toSorted(named).flatMap((policy) => compilePolicy(policy, functions));
   const traffic = set.rules.map((rule) => compileTraffic(rule, functions)).toSorted((a, b) => comparePrecedence(a.rule, b.rule));
   const bisoKnown = remembered<{ index: RuleIndex<CompiledBisoRule>; asksForNode: boolean }>();

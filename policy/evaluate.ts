@@ -7,7 +7,7 @@ import { narrow } from './regions.js';
 import { exceptingFor, NO_EXCEPTIONS, type Excepting } from './exceptions.js';
 import { endsOfPod, type FlowEnds, type Question } from './question.js';
 import { decideFlow, type FlowFinding } from './trafficLight/decideFlow.js';
-import type { AdmissionFacts, DataFacts, FlowDecision, Light, NodeFacts, PolicySet, RuleEvaluation, Verdict, Violation } from './types.js';
+import { protocolOf, type AdmissionFacts, type DataFacts, type FlowDecision, type Light, type NodeFacts, type PolicySet, type RuleEvaluation, type Verdict, type Violation } from './types.js';
 
 const SEVERITY: readonly Light[] = ['Green', 'Yellow', 'Red'];
 const worst = (flows: readonly FlowDecision[]): Light => SEVERITY[Math.max(0, ...flows.map(({ light }) => SEVERITY.indexOf(light)))]!;
@@ -98,7 +98,7 @@ function verdictOf(set: PolicySet, facts: AdmissionFacts, findings: Findings): V
     policyHeight: set.policyHeight,
     legal,
     // Until version 2, what refuses could be missing in the list, behind what is only warned of, and nobody saw what to do about a running pod.
-    violations: ((set.protocol ?? 1) >= 2 ? [...refusing, ...audited] : all).slice(0, MAX_LISTED),
+    violations: (protocolOf(set) >= 2 ? [...refusing, ...audited] : all).slice(0, MAX_LISTED),
     warnings: [
       ...audited.slice(0, MAX_LISTED).map((violation) => `audit: ${describeViolation(violation)}`),
       ...obligations.map(({ type, parameters, rule }) => `Yellow, rule ${rule}: ${type} ${Object.entries(parameters).map(([key, value]) => `${key}=${value}`).join(' ')}`.trim()),

@@ -26,6 +26,8 @@ export interface PolicySet {
   exceptions?: Named<PolicyExceptionSpec>[];
 }
 
+export const protocolOf = ({ protocol = 1 }: Pick<PolicySet, 'protocol'>): number => protocol;
+
 /** What the data is and where it goes (the plan's PolicyEvaluationRequest, for a pod or for a bare flow). */
 export interface DataFacts {
   classification: Classification;

@@ -2,7 +2,7 @@
 import type { CompiledPolicySet } from '../compiledPolicySet.js';
 import { anyRegion, coversRegion } from '../regions.js';
 import { LABELS } from '../../api/labels.js';
-import { FLOW_OPERATION, type AdmissionFacts, type AgreementFacts, type DataFacts, type PolicySet, type Verdict, type Violation } from '../types.js';
+import { FLOW_OPERATION, protocolOf, type AdmissionFacts, type AgreementFacts, type DataFacts, type PolicySet, type Verdict, type Violation } from '../types.js';
 
 type Agreement = PolicySet['agreements'][number];
 
@@ -90,7 +90,7 @@ export function checkAgreements(policies: CompiledPolicySet, facts: AdmissionFac
   const places = [data.sourceRegion, ...(facts.pod?.pinnedRegions ?? [])];
   const gaps = valid.map((agreement) => uncovered(agreement, facts, data, places));
   const covering = valid.filter((_, index) => gaps[index] === '');
-  const isNew = (policies.set.protocol ?? 1) >= 2;
+  const isNew = protocolOf(policies.set) >= 2;
   // An agreement and its successor are named together, and one ends as the other begins: since version 2, one that covers the data is enough.
   const isCovered = isNew && covering.length > 0;
   const violations = [

@@ -7,7 +7,7 @@ import { dataFactsFrom } from '../../policy/pod/dataFacts.js';
 import { creationGuards, ephemeralContainerGuard, updateGuards } from '../../policy/pod/podGuards.js';
 import type { PodLike } from '../../policy/pod/podLike.js';
 import { readPod } from '../../policy/pod/readPod.js';
-import type { AdmissionFacts, DataFacts, PodFacts, Violation } from '../../policy/types.js';
+import { protocolOf, type AdmissionFacts, type DataFacts, type PodFacts, type Violation } from '../../policy/types.js';
 import { guard } from '../../policy/violation.js';
 import type { AdmissionRequest } from '../admission/review.js';
 import { factsOf, type Check, type CheckContext, type Mutation } from './check.js';
@@ -80,7 +80,7 @@ function foreignCluster(pod: PodLike, cluster: string): Violation[] {
 
 /** Whoever asks for its placement is not late while it has gates. */
 function withGates(facts: PodFacts | null, { spec }: PodLike, { client }: CheckContext): PodFacts | null {
-  const isGated = (spec?.schedulingGates ?? []).length > 0 && (client.policySet().protocol ?? 1) >= 2;
+  const isGated = (spec?.schedulingGates ?? []).length > 0 && protocolOf(client.policySet()) >= 2;
   return facts && isGated ? { ...facts, gated: true } : facts;
 }
 

@@ -7,7 +7,7 @@ import { validateResource } from '../../../api/validate/validateResource.js';
 import { agreementHash } from '../../../chain/client/agreementSignatures.js';
 import { exceptionSignatureErrors } from '../../../chain/client/exceptionSignatures.js';
 import { SUPPORTED_PROTOCOL } from '../../../chain/ledger/protocol/protocol.js';
-import type { Named, PolicySet } from '../../../policy/types.js';
+import { protocolOf, type Named, type PolicySet } from '../../../policy/types.js';
 import { validateBisoPolicy, validateTrafficRule } from '../../../policy/validatePolicy.js';
 import { CliError } from '../../bpci/cliError.js';
 import type { Manifest } from './readManifests.js';
@@ -63,7 +63,7 @@ export function policiesOf(manifests: readonly Manifest[], base?: PolicySet): Po
   const over = <T extends { name: string }>(before: readonly T[] | undefined, put: readonly T[]): T[] => [...(before ?? []).filter(({ name }) => !put.some((one) => one.name === name)), ...put];
   return {
     policyHeight: base?.policyHeight ?? 0,
-    protocol: base ? (base.protocol ?? 1) : SUPPORTED_PROTOCOL,
+    protocol: base ? protocolOf(base) : SUPPORTED_PROTOCOL,
     clusters: over<Named<EncCluster['spec']>>(base?.clusters, named(ours, 'EncCluster')),
     agreements: over(base?.agreements, named(ours, 'Agreement').map((agreement) => ({ ...agreement, state: 'InForce' as const, hash: agreementHash(agreement.spec as Agreement['spec']) }))),
     policies: over(base?.policies, named(ours, 'BisoPolicy')),

@@ -3,6 +3,7 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { stringify } from 'yaml';
 import type { Agreement } from '../../../api/index.js';
+import { protocolOf } from '../../../policy/types.js';
 import { accepted, type StoryKind, type StoryObject } from '../clusterAccess.js';
 import type { Fact, StoryContext } from '../fact.js';
 import { receiptOf, waitForResource } from '../resources.js';
@@ -51,8 +52,8 @@ function withKeys(story: StoryContext, agreement: Agreement): StoryObject & Agre
 
 /** Flags by which the parties sign for the text of the required policies; protocol version 1 knows their names alone, and what was deployed so cannot be changed. */
 function forTheirText(story: StoryContext, agreement: string): string[] {
-  const { protocol = 1, agreements } = story.client.policySet();
-  if (protocol < 2 || agreements.some(({ name, spec }) => name === agreement && !spec.terms.policyHashes)) return [];
+  const set = story.client.policySet();
+  if (protocolOf(set) < 2 || set.agreements.some(({ name, spec }) => name === agreement && !spec.terms.policyHashes)) return [];
   const file = path.join(story.storyDir, 'required-policies.yaml');
   mkdirSync(story.storyDir, { recursive: true });
   writeFileSync(file, POLICIES.map((name) => stringify(story.example(`${name}.yaml`))).join('---\n'));
