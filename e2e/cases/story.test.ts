@@ -82,6 +82,11 @@ describe('the story', () => {
 describe('on the live cluster', () => {
   const asked = (arguments_: string[]) => withStory(stack, (story) => story.enc(arguments_));
 
+  it('kubectl enc status finds the object of everything that is in force', async () => {
+    const { stdout } = await asked(['status', '-o', 'json']);
+    expect(JSON.parse(stdout)).toMatchObject({ policies: expect.arrayContaining(['geographic-data-sovereignty']) as unknown, resources: expect.any(Array) as unknown, withoutObject: [] });
+  });
+
   it('kubectl enc test says of manifests what admission said, and exits 1 on a refusal', async () => {
     expect(await asked(['test', 'examples/50-eu-payments.yaml'])).toMatchObject({ code: 0 });
     const refused = await asked(['test', 'examples/60-us-export.yaml']);
