@@ -5,6 +5,7 @@ import { aCluster, anAgreement, aPolicy, aPolicySet, aRule, aTrafficRule, euOnly
 import type { Light, PolicySet } from './types.js';
 
 const yellow = aTrafficRule('eu-to-us', { source: { regions: ['EU'] }, destination: { regions: ['US'] }, light: 'Yellow', obligations: [{ type: 'encrypt', parameters: { algorithm: 'x' } }] });
+const notShop = { matchExpressions: [{ key: 'app', operator: 'NotIn' as const, values: ['shop'] }] };
 
 const paid = anAgreement('pay');
 const ofBank = { ...paid, spec: { ...paid.spec, parties: [{ name: 'bank', role: 'controller', publicKey: '' }] } };
@@ -16,6 +17,8 @@ describe('evaluate', () => {
     { name: 'a destination outside the required regions is refused', set: { policies: [euOnly] }, facts: { data: { destinationRegions: ['APAC'] } }, decision: 'refuse', light: 'Red', says: /sent to APAC/ },
     { name: 'a policy of other classes does not concern the data', set: { policies: [euOnly] }, facts: { data: { classification: 'Internal', destinationRegions: ['US'] } }, decision: 'allow', light: 'Green', says: /Green/ },
     { name: 'Restricted data leaves its region only by a rule', set: {}, facts: { data: { destinationRegions: ['US'] } }, decision: 'refuse', light: 'Red', says: /no TrafficRule permits Restricted data to leave EU for US/ },
+    { name: 'a rule for some pods of a region does not permit all of it', set: { rules: [aTrafficRule('some', { destination: { podSelector: notShop } })] }, facts: { data: { destinationRegions: ['US'] } }, decision: 'refuse', light: 'Red', says: /no TrafficRule permits/ },
+    { name: 'a rule for some namespaces of a region does not permit all of it', set: { rules: [aTrafficRule('some', { destination: { namespaceSelector: notShop } })] }, facts: { data: { destinationRegions: ['US'] } }, decision: 'refuse', light: 'Red', says: /no TrafficRule permits/ },
     { name: 'a Yellow rule allows under its obligations', set: { rules: [yellow] }, facts: { data: { destinationRegions: ['US'] } }, decision: 'allow', light: 'Yellow', says: /Yellow under encrypt \(eu-to-us\)/ },
     { name: 'a guard refuses whatever the policies say', set: { rules: [yellow] }, facts: { guards: [{ kind: 'Guard', name: 'NodeNamePreset', rule: '', clause: '', regulation: '', message: 'preset', cure: 'leave it out', action: 'reject_workload' }] }, decision: 'refuse', light: 'Red', says: /NodeNamePreset: preset; to cure it, leave it out/ },
     { name: 'an audit policy only warns', set: { policies: [aPolicy('watch', { violationAction: 'audit', rules: [aRule({ requirement: { regions: ['US'] } })] })] }, facts: { pod: { pinnedRegions: ['EU'] } }, decision: 'allow', light: 'Green', says: /allowed/ },

@@ -39,6 +39,11 @@ describe('a break-glass', () => {
     expect(flowsOf([aTrafficRule('yellow', { light: 'Yellow', destination: { regions: ['US'] } })])).toEqual(['allow', ['Yellow yellow'], []]);
   });
 
+  it('opens a policy that only an ended agreement requires, and one that none in force does', () => {
+    const agreements = [anAgreement('former', { requiredPolicies: ['other'] }, 'Terminated'), anAgreement('present', { requiredPolicies: ['third'] })];
+    expect(evaluate(set(broken(), { agreements }), asks()).decision).toBe('allow');
+  });
+
   const expired = { expiresAt: new Date(NOON).toISOString() };
   it.each<[name: string, exception: Named<PolicyExceptionSpec>, facts?: Parameters<typeof someFacts>[0], set?: Partial<PolicySet>]>([
     ['one of two approvers', broken({}, ['aa'])],

@@ -21,6 +21,8 @@ function aFlow({ data, source, destination, live }: Given = {}): FlowRequest {
   };
 }
 const toUs = (more: Parameters<typeof aTrafficRule>[1] = {}) => aTrafficRule('to-us', { destination: { regions: ['US'] }, ...more });
+const notShop = { matchExpressions: [{ key: 'app', operator: 'NotIn' as const, values: ['shop'] }] };
+const forbidding = (operation: 'Process' | 'Transfer') => aPolicy('never', { rules: [aRule({ match: { operationTypes: [operation] }, requirement: { expression: 'false' } })] });
 
 describe('evaluateFlow', () => {
   it.each<[name: string, set: Partial<PolicySet>, flow: Given, light: Light, says: RegExp]>([
@@ -34,6 +36,14 @@ describe('evaluateFlow', () => {
     ['a rule about ends of a lower class', { rules: [aTrafficRule('down', { source: { classifications: ['Restricted'] }, destination: { classifications: ['Internal'] }, light: 'Red', priority: 900 }), toUs()] }, { destination: { classification: 'Internal' } }, 'Red', /down/],
     ['a rule that selects the other end', { rules: [toUs({ destination: { regions: ['US'], podSelector: { matchLabels: { app: 'ledger' } } } })] }, { destination: { labels: { app: 'ledger' } } }, 'Green', /allowed/],
     ['a rule that selects another end', { rules: [toUs({ destination: { regions: ['US'], podSelector: { matchLabels: { app: 'ledger' } } } })] }, { destination: { labels: { app: 'shop' } } }, 'Red', /no TrafficRule/],
+    ['a rule that selects the other end by an expression', { rules: [toUs({ destination: { podSelector: notShop } })] }, {}, 'Green', /allowed/],
+    ['a rule whose expression leaves the other end out', { rules: [toUs({ destination: { podSelector: notShop } })] }, { destination: { labels: { app: 'shop' } } }, 'Red', /no TrafficRule/],
+    ['a rule whose expression leaves its namespace out', { rules: [toUs({ destination: { namespaceSelector: notShop } })] }, { destination: { namespace: { name: 'shop', labels: { app: 'shop' } } } }, 'Red', /no TrafficRule/],
+    ['a rule about ends of another class', { rules: [toUs({ destination: { classifications: ['Public'] } })] }, { destination: { classification: 'Restricted' } }, 'Red', /no TrafficRule/],
+    ['a rule about this operation', { rules: [toUs({ operationTypes: ['Transfer'] })] }, {}, 'Green', /allowed/],
+    ['a rule about another operation', { rules: [toUs({ operationTypes: ['Process'] })] }, {}, 'Red', /no TrafficRule/],
+    ['a policy about this operation', { policies: [forbidding('Transfer')], rules: [toUs()] }, {}, 'Red', /never\/rule/],
+    ['a policy about another operation', { policies: [forbidding('Process')], rules: [toUs()] }, {}, 'Green', /allowed/],
     ['a rate that is low enough', { rules: [toUs({ conditions: { maxRequestsPerSecond: 10 } })] }, { live: { requestsPerSecond: 10 } }, 'Green', /allowed/],
     ['a rate that is too high', { rules: [toUs({ conditions: { maxRequestsPerSecond: 10 } })] }, { live: { requestsPerSecond: 11 } }, 'Red', /no TrafficRule/],
     ['a rate that nobody measured', { rules: [toUs({ conditions: { maxRequestsPerSecond: 10 } })] }, {}, 'Red', /no TrafficRule/],
