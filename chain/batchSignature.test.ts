@@ -42,6 +42,15 @@ describe('a batch', () => {
     );
   });
 
+  it.each([
+    ['no hash', ''],
+    ['one and a half', 'ab'.repeat(48)],
+    ['more than the largest batch needs', 'ab'.repeat(32 * 10)],
+    ['capitals', 'AB'.repeat(32)],
+  ])('has no path of %s', (_name, path) => {
+    expect(faultOf(batchPlaceShape, { index: 0, size: 2, path })).toBeDefined();
+  });
+
   it('is of two or more, and bounded', () => {
     expect(() => makeBatch(idsOf(1))).toThrow(RangeError);
     expect(() => makeBatch(idsOf(MAX_BATCH + 1))).toThrow(/513/);

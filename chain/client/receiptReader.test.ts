@@ -73,6 +73,15 @@ describe('receipts', () => {
     expect(await client.receiptsFor(object)).toHaveLength(1);
   });
 
+  it.each([{ kind: 'Workload' }, { namespace: 'bank' }, { name: 'till' }])('of an object are not those of one with %j', async (other) => {
+    const client = await network.startedClient();
+    await submitted(client);
+    const receipts = await client.receiptsFor(object);
+    network.validators[0]!.tamper = (answer, where) => (where === '/v1/receipts' ? { receipts } : answer);
+    for (const honest of network.validators.slice(2)) honest.fault = (where) => (where === '/v1/receipts' ? 'error' : undefined);
+    await expect(client.receiptsFor({ ...object, ...other })).rejects.toThrow(code('Unreachable', /1 validators answered, 2 are needed.*a receipt about Pod cart was answered/s));
+  });
+
   it('that validators sign who have left the set are not believed, with or without steps', async () => {
     const [first, second] = [testValidators(4, 67, 1), testValidators(4, 67, 5)];
     const change = testHeader(first.set, { height: 3, nextValidatorsHash: validatorsHash(second.set) });

@@ -127,6 +127,7 @@ describe('admission.verdict', () => {
       expect(connect()).toMatchObject({ outcome: 'refused', code: 'NotAdmitted' });
       chain.admit('pod-1');
       expect(connect({ data: { ...chain.facts('x').data!, classification: 'Public' } })).toMatchObject({ code: 'VerdictMismatch' });
+      expect(connect({ object: { ...chain.facts('pod-1').object, name: 'pod-2' } })).toMatchObject({ code: 'NotAdmitted' });
       expect(connect({ data: null })).toMatchObject({ code: 'VerdictMismatch' });
     });
   });

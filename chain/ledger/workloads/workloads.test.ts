@@ -72,6 +72,12 @@ describe('workload.put', () => {
     expect(put(last)).toMatchObject({ outcome, code, object: { kind: 'Workload', namespace: 'payments', name: NAME } });
   });
 
+  it('does not take a workload to another registered cluster', () => {
+    chain.run('operator', 'cluster.put', clusterPut({ name: 'second', uid: uidOf('second'), spec: { ...clusterPut().spec, clusterId: '0b9d6c1e-7a52-4f3b-9c48-5e2a1d7f6b30' } }));
+    put();
+    expect(put({ generation: 2, cluster: 'second' })).toMatchObject({ outcome: 'refused', code: 'Immutable' });
+  });
+
   it('keeps the state of a workload that goes on, and starts an ended one again', () => {
     put();
     move('Scheduled');
