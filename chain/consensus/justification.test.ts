@@ -38,3 +38,23 @@ it.each<[name: string, claim: Partial<RoundChangePayload>, shown: Signed<Prepare
 ])('a round change with %s', (_name, claim, shown, isJustified) => {
   expect(isRoundChangeJustified(state, { ...signed(1, { ...change, ...claim }), prepares: shown, block: claim === prepared ? block : null })).toBe(isJustified);
 });
+
+// What was verified before is not verified again, so its signature must not pass for other words.
+it.each<[name: string, claim: Partial<RoundChangePayload>, isJustified: boolean]>([
+  ['what it said', {}, true],
+  ['that it has prepared nothing', { preparedRound: null, preparedDigest: null }, false],
+  ['another prepared round', { preparedRound: 1 }, false],
+  ['another prepared block', { preparedDigest: digestOf({ text: 'another' }) }, false],
+  ['another round', { round: 3 }, false],
+])('a proposal with the signature of a known round change under %s', (_name, claim, isJustified) => {
+  const known = signed(3, { ...change, ...prepared, round: 2 });
+  const shown = { ...known, payload: { ...known.payload, ...claim } };
+  const { round, preparedRound, preparedDigest } = shown.payload;
+  const proposal = signed(1, { type: 'proposal', height: 2, round, digest: preparedDigest ?? digest });
+  const justification = {
+    roundChanges: [signed(1, { ...change, round }), signed(2, { ...change, round }), shown],
+    prepares: quorum<PreparePayload>({ type: 'prepare', height: 2, round: preparedRound ?? 0, digest: proposal.payload.digest }, {}),
+  };
+  const knowing = { ...state, roundChanges: new Map([[3, { ...known, prepares: prepares(), block }]]) };
+  expect(isProposalJustified(knowing, { ...proposal, block, justification })).toBe(isJustified);
+});
