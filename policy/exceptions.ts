@@ -23,7 +23,7 @@ export interface Excepting {
 export const NO_EXCEPTIONS: Excepting = { from: () => undefined, applied: () => [] };
 
 /** Half-open: at `expiresAt` it does nothing any more. A time that cannot be read is in the past. */
-const isCurrent = ({ spec }: Exception, time: number) => time < Date.parse(spec.expiresAt);
+export const isCurrent = ({ spec }: Exception, time: number): boolean => time < Date.parse(spec.expiresAt);
 
 /** A Workload is meant by the record on the chain, never by a label that names it. */
 const workloadOf = ({ workload, object }: AdmissionFacts) => (object.kind === 'Workload' ? object.name : workload?.name);

@@ -3,6 +3,7 @@ import type { Command } from 'commander';
 import { API_VERSION, KINDS, PLURALS, type Kind } from '../../api/labels.js';
 import { validatorsAt } from '../../chain/client/validatorsAt.js';
 import type { NodeRecord } from '../../chain/types.js';
+import { isCurrent } from '../../policy/exceptions.js';
 import type { Named, PolicySet } from '../../policy/types.js';
 import { facts, table, timeOf } from '../bpci/table.js';
 import { openCluster } from './clusterReader.js';
@@ -64,7 +65,7 @@ async function gather({ client, endpoints }: OpenChain, flags: CommonFlags): Pro
   };
 }
 
-const unexpired = ({ exceptions = [] }: PolicySet, time: number) => exceptions.filter(({ spec }) => Date.parse(spec.expiresAt) > time);
+const unexpired = ({ exceptions = [] }: PolicySet, time: number) => exceptions.filter((exception) => isCurrent(exception, time));
 
 /** By uid: another object of the same name does not stand for it. */
 export function withoutObject(set: PolicySet, time: number, resources: readonly Pick<Resource, 'uid'>[]): EncStatus['withoutObject'] {
