@@ -3,7 +3,7 @@ import { performance } from 'node:perf_hooks';
 import { SparseMerkleTree } from '../../crypto/sparseMerkleTree.js';
 import { headerHash } from '../../receipts/headerHash.js';
 import type { MerkleFrontier } from '../../receipts/merkle/merkleFrontier.js';
-import type { BlockHeader, Certificate } from '../../receipts/types.js';
+import type { BlockHeader, Certificate, SetStep } from '../../receipts/types.js';
 import { verifyCertificate } from '../../receipts/certificates.js';
 import { executeBlock, nextHeader, transactionsRoot, type BlockExecution, type BlockInput } from '../ledger/executeBlock.js';
 import { CachedState } from '../ledger/cachedState.js';
@@ -18,6 +18,7 @@ import { NodeError } from './nodeError.js';
 import { BlockStore } from './storage/blockStore.js';
 import { corruptStore } from './storage/storeProbe.js';
 import type { SyncBlock } from './peerMessages.js';
+import { TrustedChanges, type KnownSet } from './trustedChanges.js';
 
 export interface ExecutedBlock {
   block: Block;
@@ -54,6 +55,7 @@ export class ChainState {
     readonly genesis: Genesis,
     readonly store: BlockStore,
     head: Head,
+    private readonly trusted: TrustedChanges,
   ) {
     this.state = new CachedState(store);
     this.#head = head;
@@ -61,8 +63,8 @@ export class ChainState {
     this.#knownBefore = store.headersFrom > 0 ? knownIn(store) : () => false;
   }
 
-  /** Throws NodeError 'OtherChain' or 'CorruptStore'. */
-  static async open(directory: string, genesis: Genesis): Promise<ChainState> {
+  /** `changes`: of the validator set, trusted like the genesis. Throws NodeError 'OtherChain' or 'CorruptStore'. */
+  static async open(directory: string, genesis: Genesis, changes?: readonly SetStep[]): Promise<ChainState> {
     const store = await BlockStore.open(directory, {
       chainId: genesis.chainId,
       genesisHash: genesisHash(genesis),
@@ -77,8 +79,9 @@ export class ChainState {
     }
     const frontier = store.log.frontierAt(header.logSize);
     store.opened();
-    const chain = new ChainState(genesis, store, { header, certificate, tree, frontier });
+    const chain = new ChainState(genesis, store, { header, certificate, tree, frontier }, new TrustedChanges(changes));
     try {
+      if (chain.trusted.excludesHead(header) || chain.trusted.excludesSets(header.height, chain.sets)) throw chain.#notTheTrusted();
       chain.#mustSupportNext();
     } catch (error) {
       await store.close();
@@ -94,6 +97,15 @@ export class ChainState {
   /** Every set since the genesis, the earliest first, with that of a change under way. */
   get sets(): readonly ValidatorSetRecord[] {
     return this.#sets;
+  }
+  /** The latest that the own chain or the trusted changes name. */
+  get knownSet(): KnownSet {
+    const [own, trusted] = [this.#sets.at(-1)!, this.trusted.latest];
+    return trusted && trusted.since > own.since ? trusted : own;
+  }
+  /** Then former validators may have made up what it has. */
+  get isBeforeTrustedSet(): boolean {
+    return this.height + 1 < (this.trusted.latest?.since ?? 0);
   }
   get height(): number {
     return this.#head.header.height;
@@ -131,6 +143,7 @@ export class ChainState {
   checkFinal({ header, certificate, transactions }: SyncBlock): ExecutedBlock {
     const verdict = verifyCertificate(this.genesis.chainId, this.setAt(header.height).set, header, certificate);
     if (!verdict.ok) throw new NodeError('BadBlock', `block ${header.height}: ${verdict.message}`);
+    if (this.trusted.excludes(header)) throw new NodeError('BadBlock', `block ${header.height} is not the one that --validator-changes have`);
     if (transactionsRoot(transactions) !== header.transactionsRoot) throw new NodeError('BadBlock', `block ${header.height} came with other transactions than its header says`);
     try {
       return this.check({ header, transactions });
@@ -162,7 +175,13 @@ export class ChainState {
     // Nothing has come for a block's time: what was read before is executed, and would stay until as much has come again.
     if (block.transactions.length === 0) this.reader.forget();
     if (execution.changes.some(([key]) => key === stateKeys.validatorSets)) this.#sets = setRecords(this.store);
+    if (this.trusted.excludesHead(block.header)) throw this.#notTheTrusted();
     this.#mustSupportNext();
+  }
+
+  #notTheTrusted(): NodeError {
+    const cure = 'move data/blocks and data/snapshots away, keep the rest, and start again with other peers';
+    return new NodeError('OtherChain', `the chain here, up to block ${this.height}, is not the one of --validator-changes: former validators have made up one of them. If you trust the file, ${cure}`);
   }
 
   /** What a vote agreed on is no reason to fork: without the code for the next block, this validator ends. Throws NodeError 'UnsupportedProtocol'. */

@@ -3,6 +3,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { readJsonFile } from '../../api/textFile.js';
 import { array, integer, literal, object, ShapeError, text, type Shape } from '../../receipts/shape.js';
+import type { SetStep } from '../../receipts/types.js';
 import { genesisHash, validateGenesis } from '../ledger/genesis.js';
 import type { Genesis } from '../types.js';
 import { NodeError, reasonOf } from './nodeError.js';
@@ -43,6 +44,8 @@ export interface NodeConfig extends NodeFile {
   name: string;
   keys: ValidatorKeys;
   genesis: Genesis;
+  /** Of the validator set since the genesis, from a source that is trusted like it. */
+  changes?: readonly SetStep[];
 }
 
 export const homeFiles = (home: string) => ({

@@ -1,13 +1,16 @@
 // Real validators whose set grows from 4 to 5 and shrinks to 4 again under load, by the commands of bpci: the chain never stops, and whoever trusts the genesis can check all of it.
-import { readFileSync } from 'node:fs';
+import { spawn } from 'node:child_process';
+import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { ReceiptBundle } from '../../receipts/types.js';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import type { ReceiptBundle, SetStep } from '../../receipts/types.js';
 import { verifyReceipt } from '../../receipts/verify/verifyReceipt.js';
 import { createChainClient } from '../client/chainClient.js';
 import type { NewValidator } from '../types.js';
+import type { NodeStatus } from './api/context.js';
 import { homeFiles } from './config.js';
-import { bpci, bpciBeside, ProcessSet, until } from './testing/processSet.js';
+import { freePorts } from './testing/freePorts.js';
+import { BPCI, bpci, bpciBeside, ProcessSet, until } from './testing/processSet.js';
 import { report, submit, type TestTransaction } from './testing/testClient.js';
 
 let set: ProcessSet;
@@ -116,5 +119,21 @@ describe('a set that changes', () => {
     const trust = { chainId: 'test-net', validatorSet: set.genesis.validatorSet, changes };
     for (const { id } of [acknowledged[0]!, acknowledged[acknowledged.length >> 1]!, last]) expect(verifyReceipt(await set.get<ReceiptBundle>(0, `/v1/receipts/${id}`), trust)).toMatchObject({ ok: true });
     expect(bpci('replay', '--home', set.home(4))).toMatchObject({ code: 0 });
+  });
+
+  it('is followed by a new relay that was given the changes, and a validator is not started with some that skip one', async () => {
+    const { steps } = await set.get<{ steps: SetStep[] }>(0, '/v1/validators/steps');
+    const saved = (changes: SetStep[]): string[] => {
+      const file = path.join(set.directory, `changes-${changes.length}.json`);
+      writeFileSync(file, JSON.stringify({ version: 1, chainId: 'test-net', changes }));
+      return ['--validator-changes', file];
+    };
+    const [api, metrics] = (await freePorts(2)).map(String) as [string, string];
+    const flags = ['--genesis', path.join(set.dataDir, 'genesis.json'), '--data-dir', path.join(set.directory, 'relay'), '--api-port', api, '--metrics-port', metrics, '--from', set.endpoint(0)];
+    const relay = spawn(process.execPath, [BPCI, 'relay', ...flags, ...saved(steps)], { stdio: 'ignore' });
+    onTestFinished(() => void relay.kill('SIGKILL'));
+    const { height } = await until('the relay to be in sync', async () => [(await (await fetch(`http://127.0.0.1:${api}/v1/status`)).json()) as NodeStatus].find(({ syncing }) => !syncing));
+    expect(height).toBeGreaterThanOrEqual(steps[1]!.header.height);
+    expect(bpci('start', '--home', set.home(3), ...saved(steps.slice(1)))).toMatchObject({ code: 2, stderr: expect.stringMatching(/--validator-changes .*not the changes of chain "test-net" from its genesis on/) as string });
   });
 });

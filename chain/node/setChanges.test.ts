@@ -1,13 +1,15 @@
 // A validator's chain follows a change of the validator set: each height's certificate by its own set, after a restart, by sync and in a replay.
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { signEd25519 } from '../../crypto/ed25519.js';
 import { toHex } from '../../crypto/encoding.js';
+import type { SetStep } from '../../receipts/types.js';
 import { changeMessage } from '../ledger/validators/changeMessage.js';
 import type { FinalisedBlock, UnsignedValidatorsChange } from '../types.js';
+import { setSteps } from './api/validatorRoutes.js';
 import { ChainState } from './chainState.js';
 import { replayChain } from './replayChain.js';
 import { temporaryDirectory } from './testing/temporaryDirectory.js';
-import { testCertificate, testChain, testTransaction } from './testing/testChain.js';
+import { testCertificate, testChain, testReport, testTransaction } from './testing/testChain.js';
 import { testSet } from './testing/testSet.js';
 
 const network = testChain(4);
@@ -79,5 +81,64 @@ describe('a chain whose validator set changes', () => {
     }
     await chain.store.close();
     await other.store.close();
+  });
+});
+
+describe('a chain with saved changes of the set', () => {
+  async function genuine(): Promise<{ blocks: FinalisedBlock[]; changes: SetStep[] }> {
+    const chain = await grown(temporaryDirectory());
+    const found = { blocks: blocksOf(chain), changes: setSteps({ store: chain.store, sets: () => chain.sets }) };
+    await chain.store.close();
+    return found;
+  }
+  async function opened(changes: SetStep[] = [], blocks: FinalisedBlock[] = []): Promise<ChainState> {
+    const chain = await ChainState.open(temporaryDirectory(), network.genesis, changes);
+    onTestFinished(() => chain.store.close());
+    for (const block of blocks) await chain.commit(chain.checkFinal(block), block.certificate);
+    return chain;
+  }
+  const otherChain = { code: 'OtherChain', exitCode: 2, message: expect.stringMatching(/is not the one of --validator-changes/) as string };
+
+  it('takes the genuine blocks, opens again after each, and knows the last set from the start', async () => {
+    const { blocks, changes } = await genuine();
+    const directory = temporaryDirectory();
+    const early: boolean[] = [];
+    for (const block of blocks) {
+      const chain = await ChainState.open(directory, network.genesis, changes);
+      expect(chain.knownSet).toMatchObject({ since: 7, hash: blocks[6]!.header.validatorsHash });
+      await chain.commit(chain.checkFinal(block), block.certificate);
+      early.push(chain.isBeforeTrustedSet);
+      await chain.store.close();
+    }
+    expect(early).toEqual([true, true, true, true, true, false, false, false]);
+  });
+
+  it('goes on beyond them, and knows its own later set then', async () => {
+    const { blocks, changes } = await genuine();
+    expect((await opened(changes.slice(0, 1), blocks)).knownSet).toMatchObject({ since: 7 });
+  });
+
+  it('refuses another last block of a term, and takes the genuine one after that', async () => {
+    const { blocks, changes } = await genuine();
+    const forger = await opened([], blocks.slice(0, 2));
+    await addBlock(forger, [testReport(network, 'made-up')]);
+    const chain = await opened(changes, blocks.slice(0, 2));
+    expect(() => chain.checkFinal(forger.store.block(3)!)).toThrow(expect.objectContaining({ code: 'BadBlock', message: 'block 3 is not the one that --validator-changes have' }));
+    expect(chain.checkFinal(blocks[2]!).block.header).toEqual(blocks[2]!.header);
+  });
+
+  it('ends before the first validators lead it past their term, which they can without the changes', async () => {
+    const forger = await opened();
+    for (let i = 0; i < 8; i++) await addBlock(forger, []);
+    expect((await opened([], blocksOf(forger))).height).toBe(8);
+    await expect(opened((await genuine()).changes, blocksOf(forger))).rejects.toMatchObject({ ...otherChain, message: expect.stringMatching(/up to block 2,/) as string });
+  });
+
+  it.each([2, 3, 4, 8])('does not open where %i blocks were made up before', async (height) => {
+    const directory = temporaryDirectory();
+    const forged = await ChainState.open(directory, network.genesis);
+    while (forged.height < height) await addBlock(forged, []);
+    await forged.store.close();
+    await expect(ChainState.open(directory, network.genesis, (await genuine()).changes)).rejects.toMatchObject(otherChain);
   });
 });

@@ -136,13 +136,13 @@ export class Validator {
   }
 
   async #open(): Promise<void> {
-    const { home, keys, genesis } = this.config;
+    const { home, keys, genesis, changes } = this.config;
     const files = homeFiles(home);
     await makeDirectory(disk, files.data);
     this.#lock = await acquireExclusiveLock(files.data, keys.ed25519.publicKey);
     if (await adoptInstalled(files.blocks, files.incoming)) this.hooks.logger.info('the chain begins with a snapshot here');
     await makeDirectory(disk, files.blocks);
-    this.#chain = await ChainState.open(files.blocks, genesis);
+    this.#chain = await ChainState.open(files.blocks, genesis, changes);
     this.#cosigner = new Cosigner({ chainId: genesis.chainId, ed25519: keys.ed25519 }, this.#chain.header, (cosignature) => this.#reports.misfit(cosignature), (height, publicKey) => this.#reports.levels.cosigned(height, publicKey));
     const votes = await VoteLog.open<VoteRecord<Block>>(files.votes);
     this.#logs.push(votes);

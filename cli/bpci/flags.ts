@@ -46,6 +46,9 @@ export function blockTime(text: string): number {
 /** Help says its default as people write it. */
 export const blockTimeOption = (): Option => new Option('--block-time <time>', 'an empty block after this time without work').argParser(blockTime).default(2_000, '2s');
 
+export const validatorChangesOption = (): Option =>
+  new Option('--validator-changes <file>', 'saved by "kubectl enc validator-changes --save": while it catches up, former validators count only for their term');
+
 /** Ms since the epoch. The 30th of February would be the 2nd of March, and a time without its zone that of this machine. */
 export function utcTime(text: string): number {
   const time = /^\d{4}-\d{2}-\d{2}(?:T\d{2}:\d{2}(?::\d{2}(?:\.\d{1,3})?)?Z)?$/.test(text) ? Date.parse(text) : NaN;

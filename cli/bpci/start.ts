@@ -6,9 +6,10 @@ import type { Command } from 'commander';
 import { quorum } from '../../receipts/quorum.js';
 import { TRIAL_PREFIX } from '../../chain/ledger/parameters/trial.js';
 import { loadNodeConfig } from '../../chain/node/config.js';
+import { readSavedChanges } from '../savedChanges.js';
 import { CliError } from './cliError.js';
 import { DEFAULT_DATA_DIR } from './config.js';
-import { blocks, blockTimeOption, chainId, consensus, finalityThreshold, port, retained, validatorSetSize } from './flags.js';
+import { blocks, blockTimeOption, chainId, consensus, finalityThreshold, port, retained, validatorChangesOption, validatorSetSize } from './flags.js';
 import { LocalSet } from './localSet.js';
 import { allPorts, createNetwork, DEFAULT_ACCOUNTS, genesisFile, homeOf, movePorts, mustNotCollide, openNetwork, portsOf, TRIAL_ACCOUNTS, type NetworkSettings, type Ports } from './network.js';
 
@@ -31,6 +32,7 @@ interface StartFlags {
   metricsPort?: number;
   dataDir: string;
   home?: string;
+  validatorChanges?: string;
   snapshotEvery?: number;
   snapshotSyncAbove?: number;
   retainBlocks?: number;
@@ -57,6 +59,7 @@ export function addStartCommand(program: Command, print: (line: string) => void)
     .option('--snapshot-sync-above <blocks>', 'begin with a snapshot when further behind than so many blocks; 0 = execute every block (default 5000)', blocks)
     .option('--retain-blocks <blocks>', 'drop older blocks and receipts once a snapshot replaces them, keeping what proves them (default: keep all)', retained)
     .option('--home <dir>', 'run only the validator of this home directory')
+    .addOption(validatorChangesOption())
     .action((flags: StartFlags, command: Command) => (flags.home === undefined ? startSet(flags, print) : startOne(flags, flags.home, command)));
 }
 
@@ -69,13 +72,15 @@ async function startOne({ apiPort, metricsPort, ...flags }: StartFlags, home: st
   const { snapshotEvery, snapshotSyncAbove, retainBlocks } = flags;
   const given = Object.entries({ apiPort, metricsPort, snapshotEvery, snapshotSyncAbove, retainBlocks }).filter(([, value]) => value !== undefined);
   const config = loadNodeConfig(home, Object.fromEntries(given));
+  const changes = readSavedChanges('--validator-changes', flags.validatorChanges, config.genesis);
   // The whole node is loaded only where one runs: the parent of a set stays small.
   const { runValidator } = await import('../../chain/node/runNode.js');
-  await runValidator(config);
+  await runValidator({ ...config, changes });
 }
 
 async function startSet(flags: StartFlags, print: (line: string) => void): Promise<void> {
   const { dataDir } = flags;
+  if (flags.validatorChanges !== undefined) throw new CliError('--validator-changes is for one validator: give it with --home');
   const settings: NetworkSettings = {
     chainId: chainIdOf(flags),
     ...(flags.trial ? { trialDayMs: TRIAL_DAY_MS } : {}),

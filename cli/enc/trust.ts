@@ -1,27 +1,17 @@
 // What a receipt is verified against: a chain id and a validator set that the user trusts, checked once before it is believed.
 import type { Genesis } from '../../chain/types.js';
-import { chainIdShape } from '../../receipts/chainShapes.js';
-import { followSteps, MAX_SET_STEPS, setStepShape } from '../../receipts/setSteps.js';
-import { array, faultOf, literal, object } from '../../receipts/shape.js';
-import type { ReceiptBundle, SetStep, ValidatorSet } from '../../receipts/types.js';
+import type { ReceiptBundle, ValidatorSet } from '../../receipts/types.js';
 import { checkValidatorSet } from '../../receipts/validatorSet.js';
 import type { Trust } from '../../receipts/verify/trust.js';
 import { CliError } from '../bpci/cliError.js';
 import { readJsonInput } from '../readInput.js';
+import { readSavedChanges } from '../savedChanges.js';
 import { readGenesis, validatorChangesFile, type ChainFlags } from './config.js';
 
 export interface TrustFlags extends Omit<ChainFlags, 'endpoints'> {
   validatorSet?: string;
   chainId?: string;
 }
-
-/** What `kubectl enc validator-changes --save` writes. */
-export interface SavedChanges {
-  version: 1;
-  chainId: string;
-  changes: SetStep[];
-}
-const savedChangesShape = object({ version: literal(1), chainId: chainIdShape, changes: array(setStepShape, 0, MAX_SET_STEPS) });
 
 /** What was made on another chain fails like what was forged. `code` of a receipt or history that does not verify. */
 export const trustCure = (code: string | undefined): string => (code === 'WrongChain' || code === 'WrongValidators' ? '; is --genesis (or --validator-set) of the same chain?' : '');
@@ -32,23 +22,11 @@ function checked(flag: string, set: ValidatorSet): ValidatorSet {
   return set;
 }
 
-/** All must lead on from the genesis: steps that do not would be passed over, and protect against nothing. */
-function savedChanges(flags: TrustFlags, { chainId, validatorSet }: Trust): SetStep[] {
-  const [flag, file] = validatorChangesFile(flags) ?? [];
-  if (flag === undefined || file === undefined) return [];
-  const value = readJsonInput(flag, file);
-  const malformed = faultOf(savedChangesShape, value, 'file');
-  if (malformed !== undefined) throw new CliError(`${flag} ${file}: ${malformed}; save it with kubectl enc validator-changes --save FILE`);
-  const saved = value as SavedChanges;
-  const { sets, fault } = followSteps(chainId, validatorSet, saved.changes);
-  if (saved.chainId === chainId && sets.length > saved.changes.length) return saved.changes;
-  throw new CliError(`${flag} ${file}: ${fault ?? `these are not the changes of chain "${chainId}" from its genesis on`}; is --genesis of the same chain?`);
-}
-
 /** `protocol`: the version that the chain began with. */
 export function genesisTrust(flags: Omit<TrustFlags, 'validatorSet'>): Trust & Pick<Genesis, 'protocol'> {
   const { chainId, validatorSet, protocol } = readGenesis(flags);
-  const changes = savedChanges(flags, { chainId, validatorSet: checked('--genesis', validatorSet) });
+  const [flag = '', file] = validatorChangesFile(flags) ?? [];
+  const changes = readSavedChanges(flag, file, { chainId, validatorSet: checked('--genesis', validatorSet) });
   return { chainId: flags.chainId ?? chainId, validatorSet, changes, ...(protocol === undefined ? {} : { protocol }) };
 }
 

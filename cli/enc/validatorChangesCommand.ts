@@ -1,17 +1,17 @@
 // kubectl enc validator-changes: who signed the chain from when on; saved, that keeps former validators from vouching for later blocks (ADR 27).
 import type { Command } from 'commander';
 import { table, timeOf } from '../bpci/table.js';
+import type { SavedChanges } from '../savedChanges.js';
 import type { ChainFlags } from './config.js';
 import { chainOptions, type Print } from './options.js';
 import { saveJson } from './saveJson.js';
-import type { SavedChanges } from './trust.js';
 import { withChain } from './withChain.js';
 
 export function addValidatorChangesCommand(program: Command, print: Print): void {
   const command = program
     .command('validator-changes')
     .description('every change of the validator set since the genesis, verified, and the same from more than half of the endpoints')
-    .option('--save <file>', 'also save them, to be trusted with --validator-changes where no validator can be asked');
+    .option('--save <file>', 'also save them, to be trusted with --validator-changes: offline, or by a validator or relay that starts');
   chainOptions(command).action(async (flags: ChainFlags & { save?: string }) => {
     const saved = await withChain(flags, async ({ client, genesis: { chainId } }): Promise<SavedChanges> => ({ version: 1, chainId, changes: await client.validatorChanges() }));
     if (flags.save !== undefined) saveJson(flags.save, saved);

@@ -6,6 +6,7 @@ import { generateEd25519 } from '../../../crypto/ed25519.js';
 import { sha256Hex } from '../../../crypto/hash.js';
 import { verifyCertificates } from '../../../receipts/certificates.js';
 import { faulty } from '../../../receipts/quorum.js';
+import type { SetStep } from '../../../receipts/types.js';
 import { finalisedBlock, statusAnswer } from '../../client/answers.js';
 import { BlockSources } from '../../client/blockSources.js';
 import { EndpointPool, type Endpoint } from '../../client/endpointPool.js';
@@ -41,6 +42,8 @@ const LONGEST_PAUSE_MS = 1_000;
 
 export interface RelayConfig {
   genesis: Genesis;
+  /** Of the validator set since the genesis, from a source that is trusted like it. */
+  changes?: readonly SetStep[];
   /** Holds the chain as a validator's home directory does. */
   dataDir: string;
   name: string;
@@ -104,11 +107,11 @@ export class Relay {
 
   /** Far behind and with little of its own, with a snapshot of the validators instead. */
   async #openChain({ blocks, incoming }: ReturnType<typeof homeFiles>): Promise<void> {
-    const { genesis, snapshotSyncAbove = DEFAULT_KEEP.snapshotSyncAbove } = this.config;
+    const { genesis, changes, snapshotSyncAbove = DEFAULT_KEEP.snapshotSyncAbove } = this.config;
     const open = async (): Promise<void> => {
       await adoptInstalled(blocks, incoming);
       await makeDirectory(disk, blocks);
-      this.#chain = await ChainState.open(blocks, genesis);
+      this.#chain = await ChainState.open(blocks, genesis, changes);
     };
     await open();
     if (hasHistory(this.#chain.store, snapshotSyncAbove) || !(await this.#install(this.#chain.height + snapshotSyncAbove))) return;
@@ -123,7 +126,7 @@ export class Relay {
     const { blocks, incoming } = homeFiles(dataDir);
     const found = await fetchSnapshot({
       genesis,
-      known: this.#chain.sets.at(-1)!,
+      known: this.#chain.knownSet,
       directory: incoming,
       above,
       sources: this.#pool.endpoints.map((endpoint) => httpSource(endpoint, DEFAULT_TIMING)),
@@ -157,7 +160,7 @@ export class Relay {
       round: 0,
       peers: [],
       heightOf: () => undefined,
-      syncing: this.#aim === undefined || header.height < this.#aim,
+      syncing: this.#aim === undefined || header.height < this.#aim || this.#chain.isBeforeTrustedSet,
       progressAt: this.#progressAt,
       holdMs: this.#current?.holdMs,
       mempool: { size: 0, bytes: 0 },

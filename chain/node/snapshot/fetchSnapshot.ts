@@ -1,8 +1,9 @@
 // Fetches a snapshot from several peers at once: everything is checked as it comes, who sends what is wrong is not asked again, and its part comes from another.
 import type { Genesis } from '../../types.js';
 import { NodeError, reasonOf } from '../nodeError.js';
+import type { KnownSet } from '../trustedChanges.js';
 import { discardIncoming, IncomingSnapshot } from './incomingSnapshot.js';
-import { verifyManifest, type KnownSet, type SnapshotManifest } from './manifest.js';
+import { verifyManifest, type SnapshotManifest } from './manifest.js';
 
 /** Requests that one peer may leave unanswered. */
 const MAX_FAILURES = 3;

@@ -5,7 +5,8 @@ import { utf8 } from '../../../crypto/encoding.js';
 import type { Genesis } from '../../types.js';
 import { NodeError } from '../nodeError.js';
 import { disk, makeDirectory, replaceFile } from '../storage/durableFile.js';
-import { verifyManifest, verifyPart, type KnownSet, type SnapshotManifest, type StateRecord } from './manifest.js';
+import type { KnownSet } from '../trustedChanges.js';
+import { verifyManifest, verifyPart, type SnapshotManifest, type StateRecord } from './manifest.js';
 import { readText } from './snapshotFiles.js';
 
 export class IncomingSnapshot {

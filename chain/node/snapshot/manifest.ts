@@ -12,8 +12,9 @@ import { array, hex, integer, literal, object, ShapeError, text, type Shape } fr
 import type { BlockHeader, Certificate, SetStep } from '../../../receipts/types.js';
 import { validatorsHash } from '../../../receipts/validatorSet.js';
 import { setAt } from '../../ledger/validators/validatorSets.js';
-import type { Genesis, ValidatorSetRecord } from '../../types.js';
+import type { Genesis } from '../../types.js';
 import { NodeError } from '../nodeError.js';
+import type { KnownSet } from '../trustedChanges.js';
 
 /** 4,096 parts. */
 export const MAX_DEPTH = 12;
@@ -69,9 +70,6 @@ const recordsShape = array<StateRecord>(
 
 const bad = (message: string): NodeError => new NodeError('BadSnapshot', message);
 
-/** The latest set that the own chain names. */
-export type KnownSet = Pick<ValidatorSetRecord, 'since' | 'hash'>;
-
 /**
  * The manifest when a quorum certified its header and all else follows from that. Throws NodeError 'BadSnapshot'. `known`: its sets must lead to this one, for a quorum of
  * an earlier set may be few by now: one validator, where one began alone.
@@ -81,6 +79,7 @@ export function verifyManifest({ chainId, validatorSet }: Pick<Genesis, 'chainId
   const { header, certificate, steps, depth, parts } = manifest;
   const { sets, fault } = followSteps(chainId, validatorSet, steps);
   if (fault !== undefined) throw bad(fault);
+  if (known && header.height < known.since) throw bad(`it is older than the validators that sign from block ${known.since} on`);
   if (known && validatorsHash(setAt(sets, known.since).set) !== known.hash) throw bad(`from block ${known.since} on it has other validators than the chain that is known here`);
   const verdict = verifyCertificate(chainId, setAt(sets, header.height).set, header, certificate);
   if (!verdict.ok) throw bad(verdict.message);

@@ -173,6 +173,8 @@ describe('a snapshot', () => {
     const known = { since: 2, hash: validatorsHash(testSet(5).set) };
     expect(await fetchSnapshot({ ...options, known })).toBeUndefined();
     expect(refused).toEqual(['former: from block 2 on it has other validators than the chain that is known here']);
+    expect(await fetchSnapshot({ ...options, known: { ...chain.knownSet, since: HEIGHT + 1 } })).toBeUndefined();
+    expect(refused.at(-1)).toBe('former: it is older than the validators that sign from block 4 on');
     expect(await fetchSnapshot({ ...options, known: chain.sets.at(-1)! })).toBeDefined();
     await chain.store.close();
   });

@@ -1,9 +1,9 @@
 // Decides when a validator is so far behind that it takes a snapshot instead of executing every block, and carries that out.
 import type { Genesis } from '../../types.js';
 import { NodeError } from '../nodeError.js';
+import type { KnownSet } from '../trustedChanges.js';
 import { fetchSnapshot, type SnapshotSource } from './fetchSnapshot.js';
 import { installSnapshot } from './installSnapshot.js';
-import type { KnownSet } from './manifest.js';
 
 /** Before the same peers are asked again. Blocks are fetched meanwhile. */
 const RETRY_AFTER_MS = 60_000;

@@ -59,7 +59,7 @@ export class SnapshotService {
         height: () => chain.height,
         // Only who is at the head makes snapshots: one without any may have joined just now, and be needed for a quorum.
         keepsHistory: () => retainBlocks === undefined && hasHistory(chain.store, snapshotSyncAbove) && (this.#newest > 0 || !this.#maker),
-        known: () => chain.sets.at(-1)!,
+        known: () => chain.knownSet,
         sources: () => hooks.peers().map(({ number, name }) => this.peers.source(number, name)),
         refused: ({ name }, reason) => logger.warn('a snapshot of a validator was refused', { code: 'SnapshotRefused', peer: name, reason }),
         failed: (reason) => logger.warn('no snapshot; fetching the blocks instead', { code: 'NoSnapshot', reason }),
