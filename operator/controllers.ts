@@ -111,7 +111,7 @@ export function createControllers(parts: Parts) {
   /** A custom resource's controller, fed by its informer. */
   function resource<R extends Resource, Seen>(informer: Informer<R>, kind: ResourceKind<R, Seen>, workers: number) {
     const refusals = new RefusalMemory(REFUSAL_STANDS_MS);
-    const reconciler = new ResourceReconciler(kind, informer, { api, chain }, refusals, events);
+    const reconciler = new ResourceReconciler(kind, informer, { api, chain, journal: parts.journal }, refusals, events);
     const controller = begin(new Controller(reconciler, logger, metrics, { workers }));
     informer.onChange((change) => {
       if (change.type !== 'updated' || reconciler.callsForPass(change.old, change.object)) controller.queue.add(keyOf(change.object));

@@ -242,15 +242,17 @@ describe('terminate_connection', () => {
 });
 
 describe('an operator that dies between what it does and its report', () => {
-  it('leaves the receipts to the next one: of a cut, a removal, a NetworkPolicy and labels', async () => {
-    await runWorkload('orphan');
+  it('leaves the receipts to the next one: of a cut, a removal, a NetworkPolicy, labels and Deployments', async () => {
+    for (const workload of ['orphan', 'scaled', 'ended']) await runWorkload(workload);
+    for (const workload of ['scaled', 'ended']) await soon(() => expect(actionsOf('Workload', workload)).toContain(`created Deployment ${workload}`));
     const { name } = (await bringUp('orphan')).metadata;
     const submit = client.submit.bind(client);
     const lost: string[] = [];
+    const isJournalled = /^(cut|removed|put back|Mended|\w+ Deployment) /;
     const dying = vi.spyOn(client, 'submit').mockImplementation((type, payload, options) => {
       const { actions } = payload as Payloads['reconcile.report'];
-      if (type !== 'reconcile.report' || !actions.some((action) => /^(cut|removed|put back|Mended) /.test(action))) return submit(type, payload, options);
-      lost.push(...actions);
+      if (type !== 'reconcile.report' || !actions.some((action) => isJournalled.test(action))) return submit(type, payload, options);
+      lost.push(...actions.filter((action) => isJournalled.test(action)));
       return new Promise(() => undefined);
     });
     const wasLost = (action: string) => soon(() => expect(lost).toContainEqual(expect.stringContaining(action)));
@@ -262,6 +264,10 @@ describe('an operator that dies between what it does and its report', () => {
     await create(RESOURCES.Namespace, { metadata: { name: 'escapes', labels: { 'enc.metanode.io/enforced': 'true' } } });
     await admin.patch(RESOURCES.Namespace.path('escapes'), 'application/merge-patch+json', { metadata: { labels: { 'enc.metanode.io/enforced': null } } });
     await Promise.all([wasLost('put back'), wasLost('Mended enc-cut')]);
+    await runWorkload('begun');
+    await admin.patch(RESOURCES.Deployment.path('scaled', 'payments'), 'application/merge-patch+json', { spec: { replicas: 0 } });
+    await remove(RESOURCES.Workload, 'ended');
+    await Promise.all(['created Deployment begun', 'changed Deployment scaled', 'deleted Deployment ended'].map(wasLost));
     own.close();
     void operator.stop();
     await stopInformers(informers!);

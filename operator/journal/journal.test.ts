@@ -248,3 +248,44 @@ describe('the ConfigMap', () => {
     expect([told(), state.data, next.codes()]).toEqual([[], {}, Array(3).fill('JournalEntryForeign')]);
   });
 });
+
+describe('a pass that sends its own report', () => {
+  const away = new ChainError('Unreachable', 'no');
+  const declined = new KubeError('Invalid', 422, 'no');
+  const report = { object: { kind: 'Pod', namespace: 'payments', name: 'a', uid: 'a' }, generation: 1, outcome: 'applied', reason: 'its own', actions: ['cut a'] } satisfies Report;
+  const FOUND = 'a policy (found done afterwards)';
+
+  it.each<[string, ('do' | 'report' | Error)[][], string[]]>([
+    ['that ends well', [['do', 'report']], ['its own']],
+    ['that fails before its deed', [[away]], []],
+    ['that fails before its report', [['do', away]], [FOUND]],
+    ['that fails after its report', [['do', 'report', away]], ['its own']],
+    ['that is done by the next try', [[away], ['do', 'report']], ['its own']],
+    ['whose next try is declined', [['do', away], [declined]], [FOUND]],
+    ['that is declined, while somebody else leaves the trace', [['do', declined]], []],
+  ])('%s', async (_, passes, reasons) => {
+    const { state, outside, leader } = world();
+    const { journal, cutting } = leader();
+    for (const steps of passes) {
+      const passing = journal.during(cutting('a'), async (operationId) => {
+        for (const step of steps) {
+          if (step instanceof Error) throw step;
+          if (step === 'do') outside.cut('a');
+          else outside.send(report, operationId);
+        }
+        return 'report';
+      });
+      expect(await passing.catch((error: unknown) => error)).toBe(steps.at(-1));
+    }
+    await minutes(1);
+    expect(state.receipts.map(({ reason }) => reason)).toEqual(reasons);
+    expect(state.data).toEqual({});
+  });
+
+  it('writes nothing down when it has no deed', async () => {
+    const { state, leader } = world();
+    await leader().journal.during(undefined, () => Promise.resolve());
+    await minutes(1);
+    expect(state.writes).toBe(0);
+  });
+});

@@ -83,6 +83,34 @@ export class Journal {
   }
 
   /**
+   * For a pass that sends its own report, under the operation id that it is given; the deed is its last write to the API server. Settles as the pass does.
+   * Where that fails, the deed is looked for by its trace.
+   */
+  async during<T>(deed: Deed | undefined, pass: (operationId: string) => Promise<T>): Promise<T> {
+    const id = randomUUID();
+    if (!deed) return pass(id);
+    const entry = { deeds: asKept([deed]) };
+    this.#busy.add(id);
+    await settlesWithin(this.#put(id, entry), WAIT_MS);
+    const giveBack = this.#answerFor(id, deed);
+    try {
+      const result = await pass(id);
+      this.#strike(id);
+      return result;
+    } catch (error) {
+      if (isDeclined(error)) {
+        giveBack();
+        this.#strike(id);
+      } else {
+        this.#busy.delete(id);
+        this.#owe(id, entry);
+        this.#later();
+      }
+      throw error;
+    }
+  }
+
+  /**
    * Takes over what other leaders have left. Resolves when the cluster was looked at for it, which has to be before passes change it; reports follow.
    * Never rejects: what fails is tried again.
    */
@@ -103,17 +131,22 @@ export class Journal {
   }
 
   async #try<D extends Doable>(id: string, deed: D, { done, faults }: Outcome<D>): Promise<void> {
-    const same = sameness(deed);
-    const before = this.#latest.get(same);
-    this.#latest.set(same, id);
+    const giveBack = this.#answerFor(id, deed);
     try {
       if (await deed.do()) return void done.push(deed);
     } catch (error) {
       faults.set(deed, error);
       if (!isDeclined(error)) return this.#doubt(deed);
     }
-    if (before === undefined) this.#latest.delete(same);
-    else this.#latest.set(same, before);
+    giveBack();
+  }
+
+  /** Returns what to call if it was not done. */
+  #answerFor(id: string, deed: Deed): () => void {
+    const same = sameness(deed);
+    const before = this.#latest.get(same);
+    this.#latest.set(same, id);
+    return () => void (before === undefined ? this.#latest.delete(same) : this.#latest.set(same, before));
   }
 
   /** The API server may have done it. */

@@ -6,6 +6,7 @@ import type { KubeApi } from '../../kube/kubeApi.js';
 import { isKubeError, KubeError } from '../../kube/kubeError.js';
 import { RESOURCES, type KubeObject, type ResourceType } from '../../kube/kubeObject.js';
 import { serverSideApply } from '../../kube/serverSideApply.js';
+import { actionOf } from './childDeed.js';
 import type { Outcome, Step } from './plan.js';
 
 export interface Hands {
@@ -68,14 +69,12 @@ async function carryOutStep(hands: Hands, step: Step, resource: ResourceType, ob
     case 'apply': {
       const now = await applyChild(hands, step.resource, step.object);
       outcome.applied.push(now);
-      const { kind } = step.resource;
-      if (!step.live) outcome.actions.push(`created ${kind} ${now.metadata.name}`);
-      else if (step.live.metadata.generation !== now.metadata.generation) outcome.actions.push(`changed ${kind} ${now.metadata.name}`);
+      if (!step.live || step.live.metadata.generation !== now.metadata.generation) outcome.actions.push(actionOf(step));
       return;
     }
     case 'delete':
       await remove(hands, step.resource, step.object);
-      outcome.actions.push(`deleted ${step.resource.kind} ${step.object.metadata.name}`);
+      outcome.actions.push(actionOf(step));
   }
 }
 

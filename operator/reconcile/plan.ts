@@ -8,13 +8,16 @@ export type TransactionStep = {
   [T in TransactionType]: { do: 'transaction'; type: T; payload: Payloads[T]; alone?: true };
 }[TransactionType];
 
+export type ChildStep =
+  | { do: 'apply'; resource: ResourceType; object: KubeObject; live: KubeObject | undefined }
+  | { do: 'delete'; resource: ResourceType; object: KubeObject };
+
 export type Step =
   | TransactionStep
   | { do: 'addFinalizer' }
   /** The last step: the object is gone after it. */
   | { do: 'dropFinalizer' }
-  | { do: 'apply'; resource: ResourceType; object: KubeObject; live: KubeObject | undefined }
-  | { do: 'delete'; resource: ResourceType; object: KubeObject };
+  | ChildStep;
 
 export interface Plan {
   steps: Step[];

@@ -8,6 +8,7 @@ import { RefusalMemory } from '../ledger/refusalMemory.js';
 import { policyObjectKind } from '../policyObject/policyObjectKind.js';
 import type { EventRecorder } from '../runtime/eventRecorder.js';
 import type { Informer } from '../../kube/informer.js';
+import { journalTelling } from '../testing/journalTelling.js';
 import type { WorkloadSources } from '../workload/gather.js';
 import { workloadKind } from '../workload/workloadKind.js';
 import type { Hands } from './carryOut.js';
@@ -22,7 +23,7 @@ function stand() {
   const policies = { member: async () => ({ member: undefined, policyHeight: 7 }) } as unknown as PolicySetReader;
   const hands = { api: { patch: async () => ({}) }, chain: { send } } as unknown as Hands;
   const informer = { get: () => object } as unknown as Informer<BisoPolicy>;
-  const reconciler = new ResourceReconciler(policyObjectKind<BisoPolicy>('BisoPolicy', { policies, now: () => 0 }), informer, hands, new RefusalMemory(REFUSAL_STANDS_MS), { record: async () => undefined } as unknown as EventRecorder);
+  const reconciler = new ResourceReconciler(policyObjectKind<BisoPolicy>('BisoPolicy', { policies, now: () => 0 }), informer, { ...hands, journal: journalTelling() }, new RefusalMemory(REFUSAL_STANDS_MS), { record: async () => undefined } as unknown as EventRecorder);
   return { object, reconciler, puts: () => send.mock.calls.filter(([type]) => type === 'policy.put').length };
 }
 
@@ -47,7 +48,7 @@ it('a Workload without ready pods says in its status why a pass failed, and one 
   const written: { status: object }[] = [];
   const patch = async (_path: string, _type: string, body: { status: object }) => (written.push(body), { ...object, ...body });
   const hands = { api: { patch }, chain: { send: async () => ({ transactionId: 't', height: 1 }) } } as unknown as Hands;
-  const reconciler = new ResourceReconciler(workloadKind({} as WorkloadSources), { get: () => object } as unknown as Informer<Workload>, hands, new RefusalMemory(REFUSAL_STANDS_MS), { record: async () => undefined } as unknown as EventRecorder);
+  const reconciler = new ResourceReconciler(workloadKind({} as WorkloadSources), { get: () => object } as unknown as Informer<Workload>, { ...hands, journal: journalTelling() }, new RefusalMemory(REFUSAL_STANDS_MS), { record: async () => undefined } as unknown as EventRecorder);
   const error = { code: 'UnknownField', message: 'spec.template.spec.nodeSelecter: there is no such field' };
   await reconciler.showFailure('w', error, 1);
   expect(written.at(-1)!.status).toMatchObject({ state: 'Pending', message: error.message });

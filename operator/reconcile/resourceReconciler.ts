@@ -3,6 +3,7 @@ import { boundedCache } from '../../api/boundedCache.js';
 import { setCondition, type ConditionInput } from '../../api/conditions.js';
 import type { Condition, ReceiptReference, Resource } from '../../api/index.js';
 import { cutText } from '../../receipts/write/buildStatement.js';
+import type { Journal } from '../journal/journal.js';
 import type { RefusalMemory, Refused } from '../ledger/refusalMemory.js';
 import type { PassResult, Reconciler } from '../runtime/controller.js';
 import type { EventInput, EventRecorder } from '../runtime/eventRecorder.js';
@@ -11,6 +12,7 @@ import type { Informer } from '../../kube/informer.js';
 import { RESOURCES } from '../../kube/kubeObject.js';
 import { StatusWriter } from '../runtime/statusWriter.js';
 import { carryOut, type Hands } from './carryOut.js';
+import { childDeed } from './childDeed.js';
 import type { Outcome, Plan } from './plan.js';
 import { REFUSAL_STANDS_MS } from './registration.js';
 
@@ -44,6 +46,13 @@ interface Memory {
   failure: string | undefined;
 }
 
+interface Pass {
+  policyHeight: number;
+  /** Its generation has no receipt yet. */
+  isNew: boolean;
+  operationId: string;
+}
+
 const CHAIN_IS_AWAY = ['Unreachable', 'Timeout', 'Expired', 'Unverified', 'NotStarted', 'Stopped', 'NoKey'];
 const CONFLICTS_SHOWN_FROM = 3;
 const REASON_BYTES = 1_024;
@@ -57,7 +66,7 @@ export class ResourceReconciler<R extends Resource, Seen> implements Reconciler 
   constructor(
     private readonly kind: ResourceKind<R, Seen>,
     private readonly informer: Informer<R>,
-    private readonly hands: Hands,
+    private readonly hands: Hands & { journal: Pick<Journal, 'during'> },
     private readonly refusals: RefusalMemory,
     private readonly events: EventRecorder,
   ) {
@@ -99,36 +108,31 @@ export class ResourceReconciler<R extends Resource, Seen> implements Reconciler 
       return { quiet: plan.why, ...again };
     }
 
-    return { ...(await this.#act(key, object, seen, { plan, refused, isNew })), ...again };
+    const { policyHeight } = seen;
+    const { outcome, receipt } = await this.hands.journal.during(childDeed(object, plan.steps), (operationId) => this.#act(key, object, plan, { policyHeight, isNew, operationId }));
+    if (outcome.released) return { ...this.#forget(key, object), ...again };
+    await this.#writeStatus(object, await this.kind.gather(object, refused, outcome.results.at(-1)?.height));
+    if (!receipt) return { quiet: 'everything was as wanted', ...again };
+    await this.#tell(object, outcome);
+    return { receiptId: receipt.id, ...(outcome.refused ? { againMs: REFUSAL_STANDS_MS } : {}), ...again };
   }
 
-  async #act(
-    key: string,
-    object: R,
-    seen: Seen & { policyHeight: number },
-    { plan, refused, isNew }: { plan: Plan; refused: (policyHeight: number) => Refused | undefined; isNew: boolean },
-  ): Promise<PassResult> {
+  async #act(key: string, object: R, plan: Plan, { policyHeight, isNew, operationId }: Pass): Promise<{ outcome: Outcome; receipt?: ReceiptReference }> {
     const outcome = await carryOut(
       this.hands,
       this.#resource,
       object,
       plan.steps,
-      async (done) => void (await this.#report(object, 'applied', 'released', done.actions)),
+      async ({ actions }) => void (await this.#report(object, 'applied', 'released', { actions, operationId })),
     );
     this.kind.applied?.(object, outcome);
-    if (outcome.released) return this.#forget(key, object);
-    this.#remember(key, object, seen.policyHeight, outcome);
-    const after = await this.kind.gather(object, refused, outcome.results.at(-1)?.height);
-    if (!isNew && !outcome.refused && outcome.actions.length === 0) {
-      await this.#writeStatus(object, after);
-      return { quiet: 'everything was as wanted' };
-    }
+    if (outcome.released) return { outcome };
+    this.#remember(key, object, policyHeight, outcome);
+    const { refused, actions } = outcome;
+    if (!isNew && !refused && actions.length === 0) return { outcome };
     const settled = plan.steps.length === 0 ? plan.why : 'the ledger and the cluster are as the spec says';
-    const reason = outcome.refused ? `${outcome.refused.code}: ${outcome.refused.reason}` : settled;
-    const receipt = await this.#report(object, outcome.refused ? 'failed' : 'applied', reason, outcome.actions);
-    await this.#writeStatus(object, after);
-    await this.#tell(object, outcome);
-    return { receiptId: receipt.id, ...(outcome.refused ? { againMs: REFUSAL_STANDS_MS } : {}) };
+    const reason = refused ? `${refused.code}: ${refused.reason}` : settled;
+    return { outcome, receipt: await this.#report(object, refused ? 'failed' : 'applied', reason, { actions, operationId }) };
   }
 
   #remember(key: string, { metadata: { uid, generation = 0 } }: R, policyHeight: number, { refused, results }: Outcome): void {
@@ -150,7 +154,7 @@ export class ResourceReconciler<R extends Resource, Seen> implements Reconciler 
     const memory = this.#memoryOf(object);
     const failure = `${object.metadata.generation}/${code}`;
     if (memory.failure === failure || CHAIN_IS_AWAY.includes(code)) return;
-    await this.#report(object, 'failed', `${code}: ${message}`, []);
+    await this.#report(object, 'failed', `${code}: ${message}`, { actions: [] });
     memory.failure = failure;
   }
 
@@ -167,15 +171,16 @@ export class ResourceReconciler<R extends Resource, Seen> implements Reconciler 
     return receiptId === undefined ? {} : { receiptId };
   }
 
-  async #report({ kind, metadata, status }: R, outcome: 'applied' | 'failed', reason: string, actions: string[]): Promise<ReceiptReference> {
+  async #report({ kind, metadata, status }: R, outcome: 'applied' | 'failed', reason: string, { actions, ...options }: { actions: string[]; operationId?: string }): Promise<ReceiptReference> {
     const { namespace = '', name, uid = '', generation = 0 } = metadata;
-    const result = await this.hands.chain.send('reconcile.report', {
+    const report = {
       object: { kind, namespace, name, uid },
       generation,
       outcome,
       reason: cutText(reason, REASON_BYTES),
       actions: actions.map((action) => cutText(action, ACTION_BYTES)),
-    });
+    };
+    const result = await this.hands.chain.send('reconcile.report', report, options);
     const memory = this.#memoryOf({ kind, metadata, status } as R);
     memory.receipt = { id: result.transactionId, height: result.height };
     memory.reported = generation;

@@ -1,0 +1,30 @@
+// What a plan does to a Deployment or Job, as the journal keeps it. Pure.
+import type { Resource } from '../../api/index.js';
+import type { Deed, Trace } from '../journal/deed.js';
+import type { ChildStep, Step } from './plan.js';
+
+/** As its receipt says it. */
+export function actionOf(step: ChildStep): string {
+  const did = step.do === 'delete' ? 'deleted' : step.live ? 'changed' : 'created';
+  return `${did} ${step.resource.kind} ${step.object.metadata.name}`;
+}
+
+/** By generation: the API server writes a spec in its own way, and one that was as wanted leaves no trace. */
+function traceOf(step: ChildStep, owner: string): Pick<Trace, 'uid' | 'has'> {
+  if (step.do === 'delete') return { uid: step.object.metadata.uid, has: 'gone' };
+  if (!step.live) return { has: { metadata: { ownerReferences: [{ uid: owner }] } } };
+  const { uid, generation = 0 } = step.live.metadata;
+  return { uid, has: { metadata: { generation: generation + 1 } } };
+}
+
+/** A plan has one at most. */
+export function childDeed({ kind, metadata: { namespace = '', name, uid = '', generation = 0 } }: Resource, steps: readonly Step[]): Deed | undefined {
+  const step = steps.find((one) => one.do === 'apply' || one.do === 'delete');
+  if (!step) return undefined;
+  return {
+    object: { kind, namespace, name, uid },
+    reason: `a pass over generation ${generation}`,
+    action: actionOf(step),
+    trace: { kind: step.resource.kind as Trace['kind'], namespace, name: step.object.metadata.name, ...traceOf(step, uid) },
+  };
+}
