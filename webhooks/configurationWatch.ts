@@ -11,7 +11,7 @@ import type { AdmissionFacts } from '../policy/types.js';
 import { guard } from '../policy/violation.js';
 import type { CheckContext } from './checks/check.js';
 import type { Logger } from './logger.js';
-import { CONFIGURATION, FIELD_MANAGER } from './ownObjects.js';
+import { CONFIGURATION, FIELD_MANAGER, locationOf, orNothing } from './ownObjects.js';
 import { tamperedHooks, type Hooked } from './tamperedHooks.js';
 
 /** Between two repairs of one: in an upgrade, programs of two versions each put right what the other wrote, until the old ones are gone. */
@@ -31,11 +31,14 @@ export interface Tampering {
   operation: 'UPDATE' | 'DELETE';
   object: Hooked;
   hooks: string[];
+  /** Nobody saw it happen. */
+  isFoundAtStart?: boolean;
 }
 
-export function tamperingFacts({ kind, operation, object, hooks }: Tampering, time: number): AdmissionFacts {
+export function tamperingFacts({ kind, operation, object, hooks, isFoundAtStart }: Tampering, time: number): AdmissionFacts {
   const { uid = '', resourceVersion = '0' } = object.metadata;
-  const did = operation === 'DELETE' ? 'was deleted' : `was changed by "${lastManager(object)}", as it calls itself (${hooks.join(', ')})`;
+  const gone = isFoundAtStart ? 'was missing' : 'was deleted';
+  const did = operation === 'DELETE' ? gone : `was changed by "${lastManager(object)}", as it calls itself (${hooks.join(', ')})`;
   return {
     operation,
     time,
@@ -48,7 +51,7 @@ export function tamperingFacts({ kind, operation, object, hooks }: Tampering, ti
     workload: null,
     data: null,
     pod: null,
-    guards: [guard('ConfigurationTampered', `${kind} ${CONFIGURATION} ${did}, so that requests could pass unasked`, CURE)],
+    guards: [guard('ConfigurationTampered', `${kind} ${CONFIGURATION} ${did}${isFoundAtStart ? ' before a webhook server started' : ''}, so that requests could pass unasked`, CURE)],
   };
 }
 
@@ -64,6 +67,16 @@ export async function recordTampering({ client, now }: Pick<CheckContext, 'clien
     await client.submit('admission.verdict', { facts, verdict: evaluate(client.policySet(), facts) }, { operationId });
   };
   await untilReached(send, { isFinal: (error) => !(error instanceof ChainError && error.code === 'Unreachable') || givesUp(), tell: () => undefined });
+}
+
+/** What was done to them while nobody watched; to be asked before they are written. */
+export async function tamperingsAtStart(api: Pick<KubeApi, 'get'>, wanted: readonly Hooked[]): Promise<Tampering[]> {
+  const look = async (mine: Hooked): Promise<Tampering> => {
+    const { kind, metadata } = mine;
+    const live = await orNothing(404, api.get<Hooked>(locationOf(mine)));
+    return { kind, operation: live ? 'UPDATE' : 'DELETE', object: live ?? { kind, metadata }, hooks: tamperedHooks(mine, live), isFoundAtStart: true };
+  };
+  return (await Promise.all(wanted.map(look))).filter(({ hooks }) => hooks.length > 0);
 }
 
 export interface ConfigurationWatch {

@@ -7,6 +7,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { withDefaults } from '../api/defaults.js';
 import { LABELS } from '../api/labels.js';
 import { createChainClient } from '../chain/client/chainClient.js';
+import { predicateOf } from '../chain/client/predicateOf.js';
 import type { ChainClient } from '../chain/client/types.js';
 import type { Payloads, TransactionType } from '../chain/types.js';
 import { ProcessSet, until } from '../chain/node/testing/processSet.js';
@@ -145,6 +146,19 @@ describe('the webhook server', () => {
     await start();
     expect(certificate()).toBe(made);
     expect((await create(pod())).code).toBe(0);
+  });
+
+  it('leaves a receipt of what was done to its registration while it did not run, and none of a start that finds it as it was', async () => {
+    const told = async (kind: string) => (await client.receiptsFor({ kind, namespace: '', name: 'enc-mainnet' }, 10)).map((bundle) => predicateOf(bundle).reason);
+    const both = async () => [await told('ValidatingWebhookConfiguration'), await told('MutatingWebhookConfiguration')];
+    await end('SIGKILL');
+    await must(kubectl, ['patch', 'validatingwebhookconfiguration', 'enc-mainnet', '--type=json', '-p', '[{"op":"replace","path":"/webhooks/0/failurePolicy","value":"Ignore"}]']);
+    await must(kubectl, ['delete', 'mutatingwebhookconfiguration', 'enc-mainnet']);
+    await start();
+    await until('both receipts', async () => (await both()).every((reasons) => reasons.some((reason) => /kubectl-patch|was missing/.test(reason))));
+    const missing = expect.stringContaining('was missing before a webhook server started') as string;
+    // The oldest are of the first start, for the EncCluster was in force before it.
+    await expect.poll(both).toEqual([[expect.stringContaining('was changed by "kubectl-patch", as it calls itself (admission.enc.metanode.io) before a webhook server started'), missing], [missing, missing]]);
   });
 
   it('puts its registration right when it starts, and ends in good order', async () => {

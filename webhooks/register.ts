@@ -188,7 +188,13 @@ export async function register(api: KubeApi, reachable: Reachable, known: Known 
 export function watchedConfigurations(reachable: Reachable, known: Known, registered = ''): Hooked[] {
   const all = webhookConfigurations(reachable, known);
   if (typeof reachable.at === 'string') return all;
-  return all.map((one) => ({ ...one, trusts: certificatesIn(registered), webhooks: one.webhooks!.map((hook) => ({ ...hook, clientConfig: { service: (hook['clientConfig'] as { service: object }).service } })) }));
+  return all.map((one) => ({ ...withAnyAuthority(one), trusts: certificatesIn(registered) }));
+}
+
+/** Only to be compared. */
+export function withAnyAuthority(one: Hooked): Hooked {
+  const addressOf = (clientConfig: unknown) => Object.fromEntries(Object.entries(clientConfig as object).filter(([key]) => key !== 'caBundle'));
+  return { ...one, webhooks: one.webhooks!.map((hook) => ({ ...hook, clientConfig: addressOf(hook['clientConfig']) })) };
 }
 
 interface Registered {

@@ -4,11 +4,11 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { KubeApi } from '../kube/kubeApi.js';
 import type { CheckContext } from './checks/check.js';
 import type { WebhookConfig } from './config.js';
-import { recordTampering, watchConfigurations, type ConfigurationWatch, type Tampering } from './configurationWatch.js';
+import { recordTampering, tamperingsAtStart, watchConfigurations, type ConfigurationWatch, type Tampering } from './configurationWatch.js';
 import { identityPolicies, registerIdentityPolicy } from './identityPolicy.js';
 import type { Logger } from './logger.js';
 import type { Metrics } from './metrics.js';
-import { hostOf, register, watchedConfigurations, type Reachable } from './register.js';
+import { hostOf, register, watchedConfigurations, webhookConfigurations, withAnyAuthority, type Reachable } from './register.js';
 import { readGiven, selfMade, watchFiles, type ServingCertificate } from './tls/certificates.js';
 
 const FILES_EVERY_MS = 10_000;
@@ -42,6 +42,7 @@ export interface UpkeepParts {
 export class Upkeep {
   readonly #configurations: ConfigurationWatch;
   #unrecorded = 0;
+  #hasLookedBack = false;
   /** The authority that was registered last: a renewed one is missing for a moment by nobody's fault. */
   #registered = '';
 
@@ -93,12 +94,24 @@ export class Upkeep {
     try {
       await this.#renewCertificate();
       metrics.certificateExpiry.set(this.serving.expires.getTime() / 1000);
+      if (!this.#hasLookedBack) await this.#lookBack();
       await this.#register();
       return true;
     } catch (error) {
       logger.error('upkeep failed; trying again', { code: 'UpkeepFailed', reason: reasonOf(error) });
       return false;
     }
+  }
+
+  /** Where no EncCluster is in force, as at an installation, there was nothing to get past. Its authority may be new with this process. */
+  async #lookBack(): Promise<void> {
+    const { config, api, context } = this.parts;
+    const at = addressIn(config);
+    if (at !== undefined && context.client.policySet().clusters.length > 0) {
+      const wanted = webhookConfigurations({ at, authority: '' }, this.#known).map(withAnyAuthority);
+      for (const tampering of await tamperingsAtStart(api, wanted)) void this.#tell(tampering);
+    }
+    this.#hasLookedBack = true;
   }
 
   /** Without a restart. */
@@ -125,14 +138,18 @@ export class Upkeep {
     );
   }
 
-  /** And leaves a receipt of who changed it. */
-  async #putRight(tampering: Tampering): Promise<void> {
+  #putRight(tampering: Tampering): Promise<void> {
+    // Neither waits for the other.
+    void this.#register().catch((error: unknown) => this.parts.logger.error('a changed configuration could not be put right; upkeep tries again', { code: 'UpkeepFailed', reason: reasonOf(error) }));
+    return this.#tell(tampering);
+  }
+
+  /** By metric, log and receipt. */
+  async #tell(tampering: Tampering): Promise<void> {
     const { context, metrics, logger } = this.parts;
     const { kind, hooks } = tampering;
     metrics.tampered.inc({ kind });
     logger.error(`${kind} was changed by somebody else`, { code: 'ConfigurationTampered', hooks });
-    // Neither waits for the other.
-    void this.#register().catch((error: unknown) => logger.error('a changed configuration could not be put right; upkeep tries again', { code: 'UpkeepFailed', reason: reasonOf(error) }));
     this.#unrecorded += 1;
     await recordTampering(context, tampering, () => this.#unrecorded > MOST_UNRECORDED).catch((error: unknown) => logger.error('a changed configuration gets no receipt', { code: 'UpkeepFailed', reason: reasonOf(error) }));
     this.#unrecorded -= 1;

@@ -114,6 +114,13 @@ spec:
           annotations:
             summary: A node runs a pod that the API server does not know; no policy applies to it.
             runbook_url: {{ $runbooks }}/hidden-pod.md
+        - alert: ConfigurationTampered
+          # The series begins with the first, which increase() does not count.
+          expr: increase(enc_webhook_configuration_tampered_total[1h]) > 0 or (enc_webhook_configuration_tampered_total unless last_over_time(enc_webhook_configuration_tampered_total[1h] offset 1h))
+          labels: { severity: critical }
+          annotations:
+            summary: {{ "Somebody changed or deleted the {{ $labels.kind }}. Requests may have passed unasked." | quote }}
+            runbook_url: {{ $runbooks }}/configuration-tampered.md
         - alert: NetworkPolicyFailing
           expr: sum(increase(enc_operator_passes_total{controller="NetworkPolicy",result!~"acted|quiet"}[3m])) > 0
           for: 10m
