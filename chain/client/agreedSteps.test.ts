@@ -2,6 +2,7 @@
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { testStep, testValidators } from '../../receipts/testing/testValidators.js';
 import type { SetStep } from '../../receipts/types.js';
+import type { ChainClientOptions } from './chainClient.js';
 import { FakeChain } from './testing/fakeChain.js';
 import { FakeValidator } from './testing/fakeValidator.js';
 import { FakeNetwork } from './testing/network.js';
@@ -56,7 +57,7 @@ it('a client starts with the only validator there is, though it names three that
 describe('a validator that has the keys of those of the genesis, who have left,', () => {
   let liar: FakeValidator;
   let honest: FakeValidator[];
-  const client = (timing = {}) => network.client({ endpoints: [liar, ...honest].map(({ url }) => url), genesis: { ...network.chain.genesis, validatorSet: passing.set }, timing });
+  const client = (timing = {}, more: Partial<ChainClientOptions> = {}) => network.client({ endpoints: [liar, ...honest].map(({ url }) => url), genesis: { ...network.chain.genesis, validatorSet: passing.set }, timing, ...more });
 
   beforeEach(async () => {
     const own = new FakeChain(1, 9);
@@ -93,4 +94,26 @@ describe('a validator that has the keys of those of the genesis, who have left,'
   it('nor by being the only one', async () => {
     await expect(client({ startMs: 300 }).start()).rejects.toThrow(/fewer than 2 validators answered/);
   });
+
+  it('misleads a client that names it alone, unless that was given the changes', async () => {
+    const endpoints = [liar.url];
+    const misled = client({}, { endpoints });
+    await misled.start();
+    expect(misled.head().height).toBe(9);
+    await expect(client({ startMs: 300 }, { endpoints, changes: steps }).start()).rejects.toThrow(/block 9 is signed by the validator set/);
+  });
+
+  it('does not keep a client that was given the changes from starting, nor from saving them again', async () => {
+    await Promise.all(honest.slice(0, 2).map((validator) => validator.start()));
+    const starting = client({}, { changes: steps });
+    await starting.start();
+    expect(starting.head()).toEqual(network.chain.snapshots.at(-1)!.header);
+    expect(await starting.validatorChanges()).toEqual(steps);
+  });
+});
+
+it('a client that was given the changes takes no head from the term of former validators', async () => {
+  tell([], [], [], []);
+  const changes = [testStep(network.chain.validators, passing.set, { height: 20 })];
+  await expect(network.startedClient({ changes, timing: { startMs: 300 } })).rejects.toThrow(/the validators are at block \d, before block 21 that was final already/);
 });

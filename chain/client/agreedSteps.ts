@@ -17,10 +17,10 @@ function toldBy(lists: readonly SetStep[][], times: number): SetStep[] | undefin
 
 const mostOf = ({ pool }: Validators): number => (pool.endpoints.length >> 1) + 1;
 
-/** Each verified from the genesis on. The others get `graceMs` when more than half have told the same. Rejects with ChainError where fewer answer than are `needed` of these. */
+/** Each verified from what is trusted on. The others get `graceMs` when more than half have told the same. Rejects with ChainError where fewer answer than are `needed` of these. */
 async function askLists(validators: Validators, sets: KnownSets, { timeoutMs, graceMs }: { timeoutMs: number; graceMs: number }, needed: (lists: SetStep[][]) => number): Promise<SetStep[][]> {
   const read = (body: unknown): SetStep[] => {
-    const told = sets.fromGenesis();
+    const told = sets.atStart();
     told.learn(stepsAnswer(body, 'steps').steps);
     return told.steps;
   };
@@ -45,7 +45,7 @@ export async function agreedSteps(validators: Validators, sets: KnownSets, timeo
  * that set has probably left. Rejects with ChainError.
  */
 export async function vouchedSteps(validators: Validators, sets: KnownSets, times: { timeoutMs: number; graceMs: number }): Promise<SetStep[]> {
-  const neededOf = (lists: SetStep[][]) => someHonest(validators.pool.endpoints.length, [sets.fromGenesis().latest, ...lists.flat().map(({ set }) => set)]);
+  const neededOf = (lists: SetStep[][]) => someHonest(validators.pool.endpoints.length, [sets.atStart().latest, ...lists.flat().map(({ set }) => set)]);
   const lists = await askLists(validators, sets, times, neededOf);
   const steps = toldBy(lists, neededOf(lists));
   return steps && !lists.some((other) => other.length > steps.length && namesOf(other).startsWith(namesOf(steps))) ? steps : notTheSame(validators, neededOf(lists));

@@ -30,6 +30,8 @@ export interface ChainClientOptions {
   endpoints: string[];
   /** Trusted: where the validators' keys come from. */
   genesis: Genesis;
+  /** Of the validator set since the genesis, trusted like it: former validators then count only for their term (ADR 27). */
+  changes?: readonly SetStep[];
   /** The account that submits. */
   key?: AccountKey;
   logger?: ClientLogger;
@@ -76,7 +78,7 @@ class VerifyingChainClient implements ChainClient {
   #latest: FinalisedBlock | undefined;
   #saving: NodeJS.Timeout | undefined;
 
-  constructor({ endpoints, genesis, key, logger = silentLogger, headFile, timing, onLost = endProgram }: ChainClientOptions) {
+  constructor({ endpoints, genesis, changes, key, logger = silentLogger, headFile, timing, onLost = endProgram }: ChainClientOptions) {
     this.#lostChain = onLost;
     if (endpoints.length === 0)
       throw new ChainError('BadConfiguration', 'no endpoint is given; name at least one validator, as http://127.0.0.1:21001');
@@ -84,7 +86,7 @@ class VerifyingChainClient implements ChainClient {
     this.#logger = logger;
     this.#headFile = headFile;
     this.#timing = { ...DEFAULT_TIMING, ...timing };
-    this.#chain = new HeaderChain(genesis);
+    this.#chain = new HeaderChain(genesis, changes);
     this.#pool = new EndpointPool(endpoints, this.#timing);
     this.#validators = new Validators(this.#pool, this.#chain.sets, this.#timing, logger, this.#stopped.signal);
     this.#state = new VerifyingStateReader(this.#validators, this.#chain);

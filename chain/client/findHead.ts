@@ -20,7 +20,7 @@ export async function startAtLatest(chain: HeaderChain, validators: Validators, 
   // Before one validator's word counts: who does not know that a set has left would take its certificates for later blocks, and for steps to anybody.
   chain.sets.learn(await patiently(validators, timing, deadline, () => vouchedSteps(validators, chain.sets, { timeoutMs: timing.requestMs, graceMs: GRACE_MS })));
   if (earlier) await startAtEarlier(chain, validators, timing, earlier);
-  const latest = await patiently(validators, timing, deadline, () => latestHeader(chain, validators, timing, earlier?.header.height ?? 1));
+  const latest = await patiently(validators, timing, deadline, () => latestHeader(chain, validators, timing, Math.max(earlier?.header.height ?? 1, chain.sets.trustedHeight)));
   if (!earlier || latest.header.height - earlier.header.height > MOST_FOLLOWED) chain.startAt(latest);
   while (chain.head.height < latest.header.height) {
     try {

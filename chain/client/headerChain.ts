@@ -2,7 +2,7 @@
 import { LRUCache } from 'lru-cache';
 import { verifyCertificate } from '../../receipts/certificates.js';
 import { headerHash } from '../../receipts/headerHash.js';
-import type { BlockHeader } from '../../receipts/types.js';
+import type { BlockHeader, SetStep } from '../../receipts/types.js';
 import { checkValidatorSet } from '../../receipts/validatorSet.js';
 import type { Genesis } from '../types.js';
 import type { CertifiedHeader } from './answers.js';
@@ -24,11 +24,11 @@ export class HeaderChain {
   readonly #proved = new LRUCache<number, string>({ max: REMEMBERED });
 
   /** Checks the genesis' validators' proofs of possession: 15 to 130 ms each. Throws ChainError 'BadConfiguration'. */
-  constructor({ chainId, validatorSet }: Genesis) {
+  constructor({ chainId, validatorSet }: Genesis, changes?: readonly SetStep[]) {
     const checked = checkValidatorSet(validatorSet);
     if (!checked.ok) throw new ChainError('BadConfiguration', `genesis: ${checked.message}; use the document as it was published`);
     this.chainId = chainId;
-    this.sets = new KnownSets(chainId, validatorSet);
+    this.sets = new KnownSets(chainId, validatorSet, changes);
   }
 
   get started(): boolean {

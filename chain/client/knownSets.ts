@@ -17,17 +17,31 @@ export class KnownSets {
   readonly #sets: KnownSet[];
   /** That led from the genesis' set to the latest. */
   readonly steps: SetStep[] = [];
+  /** How many of the steps no validator has told. */
+  #trusted: number;
 
+  /** `changes`: trusted like the genesis. Throws as `learn` does. */
   constructor(
     private readonly chainId: string,
     genesis: ValidatorSet,
+    changes: readonly SetStep[] = [],
   ) {
     this.#sets = [{ since: 0, hash: validatorsHash(genesis), set: genesis }];
+    this.learn(changes);
+    this.#trusted = this.steps.length;
   }
 
-  /** That know the genesis' set alone. */
-  fromGenesis(): KnownSets {
-    return new KnownSets(this.chainId, this.#sets[0]!.set);
+  /** That know only what is trusted. */
+  atStart(): KnownSets {
+    const copy = new KnownSets(this.chainId, this.#sets[0]!.set);
+    copy.#sets.push(...this.#sets.slice(1, this.#trusted + 1));
+    copy.#trusted = copy.steps.push(...this.steps.slice(0, this.#trusted));
+    return copy;
+  }
+
+  /** Where the last trusted set begins: a lower head may be made up by former validators. */
+  get trustedHeight(): number {
+    return this.#sets[this.#trusted]!.since;
   }
 
   /** The latest. */

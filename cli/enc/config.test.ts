@@ -38,13 +38,14 @@ describe('chainSettings', () => {
     ['no endpoints', {}, {}, /--endpoints is missing/],
     ['an endpoint that is no URL', { endpoints: 'localhost' }, {}, /--endpoints localhost: expected URLs/],
     ['an endpoint of another protocol', {}, { ENC_ENDPOINTS: 'ftp://a' }, /ENC_ENDPOINTS ftp:\/\/a: expected URLs/],
+    ['changes that are none', { endpoints: 'http://a' }, { ENC_GENESIS: 'genesis.json', ENC_VALIDATOR_CHANGES: '/none.json' }, /ENC_VALIDATOR_CHANGES \/none.json: there is no such file/],
     ['no genesis', { endpoints: 'http://a' }, {}, /--genesis is missing/],
     ['a genesis that is not there', { endpoints: 'http://a', genesis: 'none.json' }, {}, /--genesis .*none.json: there is no such file/],
     ['a genesis that is no JSON', { endpoints: 'http://a', genesis: 'text' }, {}, /--genesis .*text: it is not JSON/],
     ['a genesis that is something else', { endpoints: 'http://a' }, { ENC_GENESIS: 'list.json' }, /ENC_GENESIS list.json: is not a genesis document/],
     ['a folder', { endpoints: 'http://a', genesis: '.' }, {}, /it is a folder/],
   ])('refuses %s', (_name, flags, environment, message) => {
-    const folder = temporaryFolder({ text: 'hello', 'list.json': [] });
+    const folder = temporaryFolder({ text: 'hello', 'list.json': [], 'genesis.json': genesis });
     expect(() => chainSettings(flags, at(folder, environment))).toThrow(message);
   });
 });

@@ -3,8 +3,10 @@ import { existsSync, readdirSync } from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import type { Genesis } from '../../chain/types.js';
+import type { SetStep } from '../../receipts/types.js';
 import { CliError } from '../bpci/cliError.js';
 import { readInput, readJsonInput } from '../readInput.js';
+import { readSavedChanges } from '../savedChanges.js';
 
 export interface ChainFlags {
   /** Comma-separated URLs. */
@@ -17,6 +19,7 @@ export interface ChainFlags {
 export interface ChainSettings {
   endpoints: string[];
   genesis: Genesis;
+  changes: SetStep[];
 }
 export interface Surroundings {
   environment: Readonly<Record<string, string | undefined>>;
@@ -61,11 +64,10 @@ export function readGenesis(flags: ChainFlags, surroundings: Surroundings = here
   return genesis as Genesis;
 }
 
-/** Of the trusted changes of the validator set, with the flag or variable that names it. */
-export function validatorChangesFile({ validatorChanges }: ChainFlags, { environment }: Surroundings = here()): [flag: string, file: string] | undefined {
-  if (validatorChanges !== undefined) return ['--validator-changes', validatorChanges];
-  const file = environment['ENC_VALIDATOR_CHANGES'];
-  return file ? ['ENC_VALIDATOR_CHANGES', file] : undefined;
+/** The changes of the validator set that are trusted; none where no file is named. */
+export function trustedChanges({ validatorChanges }: ChainFlags, genesis: Genesis, { environment }: Surroundings = here()): SetStep[] {
+  if (validatorChanges !== undefined) return readSavedChanges('--validator-changes', validatorChanges, genesis);
+  return readSavedChanges('ENC_VALIDATOR_CHANGES', environment['ENC_VALIDATOR_CHANGES'] || undefined, genesis);
 }
 
 /** API addresses of the validators of a local network, from their homes. */
@@ -94,7 +96,8 @@ export function chainSettings(flags: ChainFlags, surroundings: Surroundings = he
     ? endpointList('--endpoints', flags.endpoints)
     : environment['ENC_ENDPOINTS'] ? endpointList('ENC_ENDPOINTS', environment['ENC_ENDPOINTS']) : folder ? localEndpoints(folder) : [];
   if (named.length === 0) throw new CliError('--endpoints is missing: name the validators\' APIs (or set ENC_ENDPOINTS, or run where .enc/mainnet is)');
-  return { endpoints: named, genesis: readGenesis(flags, surroundings) };
+  const genesis = readGenesis(flags, surroundings);
+  return { endpoints: named, genesis, changes: trustedChanges(flags, genesis, surroundings) };
 }
 
 /** The kubeconfig to use: the flag, KUBECONFIG's first file, that of the local stack, the user's own; undefined when there is none. */

@@ -10,7 +10,7 @@ import { oneLine, timeOf } from '../bpci/table.js';
 import { inputName, readJsonInput } from '../readInput.js';
 import { isNamespace, isObject, showObject } from './objectKinds.js';
 import { objectNamed } from './objectNamed.js';
-import { clusterOptions, outputOption, trustOptions, type CommonFlags, type Print } from './options.js';
+import { chainOptions, clusterOptions, outputOption, type CommonFlags, type Print } from './options.js';
 import { receiptTable } from './receiptTable.js';
 import { saveJson } from './saveJson.js';
 import { genesisTrust, trustCure, type TrustFlags } from './trust.js';
@@ -46,7 +46,7 @@ export function addHistoryCommand(program: Command, print: Print): void {
     .option('--to <height>', 'last block (default: the newest)', heightOf)
     .option('--save <file>', 'also save the proof, to be verified with --offline')
     .option('--offline <file>', 'a saved history; nothing is asked of any validator');
-  outputOption(clusterOptions(trustOptions(command))).action(async (flags: Flags) => {
+  outputOption(clusterOptions(chainOptions(command))).action(async (flags: Flags) => {
     if (flags.offline !== undefined) return print(historyText(savedHistory(flags, flags.offline), flags));
     const scope = await scopeOf(flags);
     const history = await withChain(flags, (chain) => askHistory(chain, flags, scope));

@@ -22,11 +22,8 @@ export const outputOption = (command: Command): Command => command.option('-o, -
 export const chainOptions = (command: Command): Command =>
   command
     .option('--endpoints <urls>', 'the validators\' APIs, separated by commas (default: ENC_ENDPOINTS, or those of .enc/mainnet)')
-    .option('--genesis <file>', 'genesis document that is trusted (default: ENC_GENESIS, or .enc/mainnet/genesis.json)');
-
-/** For commands that verify files too. */
-export const trustOptions = (command: Command): Command =>
-  chainOptions(command).option('--validator-changes <file>', 'with --offline: saved changes of the validator set, so that former validators count only for their time (default: ENC_VALIDATOR_CHANGES)');
+    .option('--genesis <file>', 'genesis document that is trusted (default: ENC_GENESIS, or .enc/mainnet/genesis.json)')
+    .option('--validator-changes <file>', 'saved changes of the validator set, so that former validators count only for their term (default: ENC_VALIDATOR_CHANGES)');
 
 export const kubeconfigOption = (command: Command): Command =>
   command.option('--kubeconfig <file>', 'kubeconfig of the cluster (default: KUBECONFIG, the local stack\'s, ~/.kube/config)');

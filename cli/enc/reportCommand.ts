@@ -14,7 +14,7 @@ import { utcTime } from '../bpci/flags.js';
 import { oneLine, timeOf } from '../bpci/table.js';
 import { inputName } from '../readInput.js';
 import { periodOf, readHistory } from './historyCommand.js';
-import { trustOptions, type CommonFlags, type Print } from './options.js';
+import { chainOptions, type CommonFlags, type Print } from './options.js';
 import { mustVerify } from './readReceipts.js';
 import { saveJson } from './saveJson.js';
 import { withChain, type OpenChain } from './withChain.js';
@@ -42,7 +42,7 @@ export function addReportCommand(program: Command, print: Print): void {
     .option('--from <time>', 'first day or time, UTC (default: that of the first receipt)', utcTime)
     .option('--to <time>', 'end of the period, which is not in it (default: now)', utcTime)
     .option('--out <folder>', 'where assessment-results.json, report.html, history.json and receipts/ go (default: compliance-report)');
-  trustOptions(command).action(async (flags: Flags) => {
+  chainOptions(command).action(async (flags: Flags) => {
     if (flags.offline !== undefined) return print(workedOutAgain(flags, flags.offline));
     if (!isAsked(flags)) throw new CliError('report: name the tenant with --in NAMESPACE');
     print(await withChain(flags, (chain) => writeReport(chain, flags)));

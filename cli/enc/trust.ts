@@ -5,8 +5,7 @@ import { checkValidatorSet } from '../../receipts/validatorSet.js';
 import type { Trust } from '../../receipts/verify/trust.js';
 import { CliError } from '../bpci/cliError.js';
 import { readJsonInput } from '../readInput.js';
-import { readSavedChanges } from '../savedChanges.js';
-import { readGenesis, validatorChangesFile, type ChainFlags } from './config.js';
+import { readGenesis, trustedChanges, type ChainFlags } from './config.js';
 
 export interface TrustFlags extends Omit<ChainFlags, 'endpoints'> {
   validatorSet?: string;
@@ -24,9 +23,10 @@ function checked(flag: string, set: ValidatorSet): ValidatorSet {
 
 /** `protocol`: the version that the chain began with. */
 export function genesisTrust(flags: Omit<TrustFlags, 'validatorSet'>): Trust & Pick<Genesis, 'protocol'> {
-  const { chainId, validatorSet, protocol } = readGenesis(flags);
-  const [flag = '', file] = validatorChangesFile(flags) ?? [];
-  const changes = readSavedChanges(flag, file, { chainId, validatorSet: checked('--genesis', validatorSet) });
+  const genesis = readGenesis(flags);
+  const { chainId, protocol } = genesis;
+  const validatorSet = checked('--genesis', genesis.validatorSet);
+  const changes = trustedChanges(flags, genesis);
   return { chainId: flags.chainId ?? chainId, validatorSet, changes, ...(protocol === undefined ? {} : { protocol }) };
 }
 

@@ -7,7 +7,7 @@ import { CliError } from '../bpci/cliError.js';
 import { oneLine } from '../bpci/table.js';
 import { inputName, readInput } from '../readInput.js';
 import { checksOf, describeReceipt, namesOf } from './describeReceipt.js';
-import { outputOption, trustOptions, type Output, type Print } from './options.js';
+import { chainOptions, outputOption, type Output, type Print } from './options.js';
 import { withChain } from './withChain.js';
 import { trustCure, trustFrom, type TrustFlags } from './trust.js';
 
@@ -26,7 +26,7 @@ export function addVerifyCommand(program: Command, print: Print): void {
     .option('--offline <file>', 'a saved receipt; nothing is asked of any validator')
     .option('--validator-set <file>', 'JSON of the validator set to trust, instead of the genesis document')
     .option('--chain-id <id>', 'chain the receipt must be of (default: that of the genesis document)');
-  outputOption(trustOptions(command)).action(async (receipt: string | undefined, flags: Flags) => {
+  outputOption(chainOptions(command)).action(async (receipt: string | undefined, flags: Flags) => {
     const bundle = await bundleOf(receipt, flags);
     print(verifyText(bundle, receipt ?? SAVED_AS.exec(flags.offline ?? '')?.[1], flags));
   });
