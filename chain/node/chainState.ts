@@ -81,7 +81,7 @@ export class ChainState {
     store.opened();
     const chain = new ChainState(genesis, store, { header, certificate, tree, frontier }, new TrustedChanges(changes));
     try {
-      if (chain.trusted.excludesHead(header) || chain.trusted.excludesSets(header.height, chain.sets)) throw chain.#notTheTrusted();
+      if (chain.trusted.excludesChain(header, (height) => store.header(height)?.header)) throw chain.#notTheTrusted();
       chain.#mustSupportNext();
     } catch (error) {
       await store.close();
@@ -101,7 +101,7 @@ export class ChainState {
   /** The latest that the own chain or the trusted changes name. */
   get knownSet(): KnownSet {
     const [own, trusted] = [this.#sets.at(-1)!, this.trusted.latest];
-    return trusted && trusted.since > own.since ? trusted : own;
+    return trusted && trusted.since > own.since ? trusted : { ...trusted, since: own.since, hash: own.hash };
   }
   /** Then former validators may have made up what it has. */
   get isBeforeTrustedSet(): boolean {
@@ -180,7 +180,7 @@ export class ChainState {
   }
 
   #notTheTrusted(): NodeError {
-    const cure = 'move data/blocks and data/snapshots away, keep the rest, and start again with other peers';
+    const cure = 'move data/blocks and data/snapshots away, keep the rest, and catch up by "bpci relay" with the file, from present validators';
     return new NodeError('OtherChain', `the chain here, up to block ${this.height}, is not the one of --validator-changes: former validators have made up one of them. If you trust the file, ${cure}`);
   }
 

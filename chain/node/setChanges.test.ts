@@ -2,12 +2,14 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { signEd25519 } from '../../crypto/ed25519.js';
 import { toHex } from '../../crypto/encoding.js';
-import type { SetStep } from '../../receipts/types.js';
+import { headerHash } from '../../receipts/headerHash.js';
+import type { BlockHeader, SetStep } from '../../receipts/types.js';
 import { changeMessage } from '../ledger/validators/changeMessage.js';
 import type { FinalisedBlock, UnsignedValidatorsChange } from '../types.js';
 import { setSteps } from './api/validatorRoutes.js';
 import { ChainState } from './chainState.js';
 import { replayChain } from './replayChain.js';
+import { edgeOf, verifyManifest, type SnapshotManifest } from './snapshot/manifest.js';
 import { temporaryDirectory } from './testing/temporaryDirectory.js';
 import { testCertificate, testChain, testReport, testTransaction } from './testing/testChain.js';
 import { testSet } from './testing/testSet.js';
@@ -132,6 +134,36 @@ describe('a chain with saved changes of the set', () => {
     for (let i = 0; i < 8; i++) await addBlock(forger, []);
     expect((await opened([], blocksOf(forger))).height).toBe(8);
     await expect(opened((await genuine()).changes, blocksOf(forger))).rejects.toMatchObject({ ...otherChain, message: expect.stringMatching(/up to block 2,/) as string });
+  });
+
+  describe('and the genuine snapshot of block 8', () => {
+    /** By the validators of the genesis. */
+    const forged = (step: SetStep, change: Partial<BlockHeader>, set = step.set): SetStep => {
+      const header = { ...step.header, ...change };
+      return { header, certificate: testCertificate(network, header.height, headerHash(header)), set };
+    };
+    const unsigned = (step: SetStep): SetStep => ({ ...step, header: { ...step.header, timestamp: 1 } });
+    const [NOT_LEADING, NOT_SAVED] = ['it has steps that do not lead to its validators', 'its steps are not those of --validator-changes'];
+
+    it.each<[string, (steps: SetStep[]) => SetStep[], withoutChanges: string | undefined, withChanges: string | undefined]>([
+      ['its steps', (steps) => steps, undefined, undefined],
+      ['a step again that nobody signed', (steps) => [...steps, unsigned(steps[0]!)], NOT_LEADING, NOT_LEADING],
+      ['another last block of the first term', ([first, second]) => [forged(first!, { timestamp: 1 }), second!], undefined, NOT_SAVED],
+      ['one step for the two', ([first, second]) => [forged(first!, { nextValidatorsHash: second!.header.nextValidatorsHash }, second!.set)], undefined, NOT_SAVED],
+    ])('with %s', async (_, change, ...faults) => {
+      const { blocks, changes } = await genuine();
+      const { shownHead: { header, certificate, tree }, store } = await opened([], blocks);
+      const edge = edgeOf(header.logSize, (level, index) => store.logTables.readTile(level, index));
+      const manifest: SnapshotManifest = { version: 1, header, certificate: certificate!, steps: change(changes), depth: 0, parts: [tree.part(0, 0)], edge };
+      const faultFor = ({ knownSet }: ChainState): string | undefined => {
+        try {
+          return void verifyManifest(network.genesis, manifest, knownSet);
+        } catch (error) {
+          return (error as Error).message;
+        }
+      };
+      expect([faultFor(await opened()), faultFor(await opened(changes))]).toEqual(faults);
+    });
   });
 
   it.each([2, 3, 4, 8])('does not open where %i blocks were made up before', async (height) => {

@@ -1,10 +1,12 @@
 // Saved changes of the validator set, for a node that is behind them: former validators who kept their keys cannot lead it past their term (ADR 27). Pure.
 import { headerHash } from '../../receipts/headerHash.js';
 import type { BlockHeader, SetStep } from '../../receipts/types.js';
-import { setAt } from '../ledger/validators/validatorSets.js';
 import type { ValidatorSetRecord } from '../types.js';
 
-export type KnownSet = Pick<ValidatorSetRecord, 'since' | 'hash'>;
+export interface KnownSet extends Pick<ValidatorSetRecord, 'since' | 'hash'> {
+  /** Hashes of the last blocks of the first sets, in order, as far as they are trusted. */
+  ends?: readonly string[];
+}
 
 export class TrustedChanges {
   /** The last block of each set that has left, by height. */
@@ -16,7 +18,7 @@ export class TrustedChanges {
   constructor(changes: readonly Pick<SetStep, 'header'>[] = []) {
     this.#ends = new Map(changes.map(({ header }) => [header.height, header]));
     const last = changes.at(-1)?.header;
-    this.latest = last && setAfter(last);
+    this.latest = last && { since: last.height + 1, hash: last.nextValidatorsHash, ends: changes.map(({ header }) => headerHash(header)) };
   }
 
   /** Whether they have another block at this height. */
@@ -31,13 +33,9 @@ export class TrustedChanges {
     return this.excludes(head) || (next !== undefined && next.previousHash !== headerHash(head));
   }
 
-  /** Whether a chain of this height has gone past a change with other validators. */
-  excludesSets(height: number, sets: readonly ValidatorSetRecord[]): boolean {
-    const passed = [...this.#ends.values()].findLast((end) => end.height <= height);
-    if (!passed) return false;
-    const [theirs, own] = [setAfter(passed), setAt(sets, passed.height + 1)];
-    return own.since !== theirs.since || own.hash !== theirs.hash;
+  /** The same for a whole store, which has the last header of each term also where it began with a snapshot. */
+  excludesChain(head: BlockHeader, headerAt: (height: number) => BlockHeader | undefined): boolean {
+    const passed = [...this.#ends.keys()].filter((height) => height < head.height).map(headerAt);
+    return this.excludesHead(head) || passed.some((header) => !header || this.excludes(header));
   }
 }
-
-const setAfter = ({ height, nextValidatorsHash }: BlockHeader): KnownSet => ({ since: height + 1, hash: nextValidatorsHash });

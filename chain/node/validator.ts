@@ -184,7 +184,7 @@ export class Validator {
       selfIn,
       mayVote: async (height) => {
         const { set } = this.#chain.setAt(height);
-        return (await this.#sync.others.mayVote(height, set, () => this.#roster.others(set))) && this.#forgotten.mayVote(height, selfIn(set)!);
+        return !this.#chain.isBeforeTrustedSet && (await this.#sync.others.mayVote(height, set, () => this.#roster.others(set))) && this.#forgotten.mayVote(height, selfIn(set)!);
       },
       isGone: (index) => this.#mesh.isGone(this.#roster.numberIn(this.#set, index) ?? -1),
       encode: (message) => this.#compact.encode(message),
@@ -375,7 +375,7 @@ export class Validator {
     }
     // Before the cosigner takes what others sent of this block already: it asks when the block was durable.
     this.#reports.committed(executed, isPast);
-    const cosignature = this.#cosigner.committed(block.header, this.#chain.setAt(height).set, execution.statements);
+    const cosignature = !this.#chain.isBeforeTrustedSet && this.#cosigner.committed(block.header, this.#chain.setAt(height).set, execution.statements);
     if (cosignature) this.#mesh.broadcast('bulk', encodePeerMessage('cosignature', cosignature));
     this.#progressAt = Date.now();
     this.#followSets();
@@ -421,7 +421,7 @@ export class Validator {
       round: this.#core.round,
       peers: this.#mesh.states().map((state) => ({ ...state, index: this.#roster.indexIn(this.#set, state.index) })).filter(({ index }) => index >= 0), // prettier-ignore
       heightOf: (index) => this.#sync.heightOf(this.#roster.numberIn(this.#set, index)!),
-      syncing: this.#sync.syncing || this.#snapshots.fetching,
+      syncing: this.#sync.syncing || this.#snapshots.fetching || this.#chain.isBeforeTrustedSet,
       progressAt: this.#progressAt,
       mempool: { size: this.#pool.size, bytes: this.#pool.bytes },
       withheld: this.#withholding.report(),

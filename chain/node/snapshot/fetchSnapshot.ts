@@ -52,7 +52,8 @@ export async function fetchSnapshot(options: FetchOptions): Promise<IncomingSnap
   return (await fetchParts(incoming, { ...options, sources: offered.honest })) === 'Complete' ? incoming : undefined;
 }
 
-const keyOf = ({ header, depth }: SnapshotManifest): string => `${header.height}/${depth}`;
+/** With its steps: former validators can sign others that lead to the same block. */
+const keyOf = ({ header, depth, steps }: SnapshotManifest): string => [header.height, depth, ...steps.map(({ certificate }) => certificate.blockHash)].join('/');
 
 /** That most have, of these the newest. */
 async function bestManifest({ genesis, known, sources, above, to = Infinity, refused }: FetchOptions): Promise<{ manifest: SnapshotManifest; honest: SnapshotSource[] } | undefined> {

@@ -79,14 +79,21 @@ export function verifyManifest({ chainId, validatorSet }: Pick<Genesis, 'chainId
   const { header, certificate, steps, depth, parts } = manifest;
   const { sets, fault } = followSteps(chainId, validatorSet, steps);
   if (fault !== undefined) throw bad(fault);
-  if (known && header.height < known.since) throw bad(`it is older than the validators that sign from block ${known.since} on`);
-  if (known && validatorsHash(setAt(sets, known.since).set) !== known.hash) throw bad(`from block ${known.since} on it has other validators than the chain that is known here`);
+  // Their headers are stored and shown to clients, and one that was passed over is not checked.
+  if (sets.length <= steps.length || steps.some((step) => step.header.height > header.height)) throw bad('it has steps that do not lead to its validators');
+  if (known) mustLeadTo(known, manifest, sets);
   const verdict = verifyCertificate(chainId, setAt(sets, header.height).set, header, certificate);
   if (!verdict.ok) throw bad(verdict.message);
   const root = rootOfParts(parts, depth);
   if (root !== header.stateRoot) throw bad(`its parts fold to ${root ?? 'no root'}, block ${header.height} has the state root ${header.stateRoot}`);
   logEdgeOf(manifest);
   return manifest;
+}
+
+function mustLeadTo({ since, hash, ends = [] }: KnownSet, { header, steps }: SnapshotManifest, sets: ReturnType<typeof followSteps>['sets']): void {
+  if (header.height < since) throw bad(`it is older than the validators that sign from block ${since} on`);
+  if (validatorsHash(setAt(sets, since).set) !== hash) throw bad(`from block ${since} on it has other validators than the chain that is known here`);
+  if (ends.some((end, index) => steps[index]?.certificate.blockHash !== end)) throw bad('its steps are not those of --validator-changes');
 }
 
 /** From which the next block's receipts are appended. Throws NodeError 'BadSnapshot' where the tiles are not those of the header. */
