@@ -249,43 +249,51 @@ describe('the ConfigMap', () => {
   });
 });
 
-describe('a pass that sends its own report', () => {
-  const away = new ChainError('Unreachable', 'no');
+describe('a pass that tells of its deed among other things', () => {
+  const [away, late] = [new ChainError('Unreachable', 'no'), new ChainError('Timeout', 'no')];
   const declined = new KubeError('Invalid', 422, 'no');
   const report = { object: { kind: 'Pod', namespace: 'payments', name: 'a', uid: 'a' }, generation: 1, outcome: 'applied', reason: 'its own', actions: ['cut a'] } satisfies Report;
   const FOUND = 'a policy (found done afterwards)';
 
-  it.each<[string, ('do' | 'report' | Error)[][], string[]]>([
-    ['that ends well', [['do', 'report']], ['its own']],
-    ['that fails before its deed', [[away]], []],
-    ['that fails before its report', [['do', away]], [FOUND]],
-    ['that fails after its report', [['do', 'report', away]], ['its own']],
-    ['that is done by the next try', [[away], ['do', 'report']], ['its own']],
-    ['whose next try is declined', [['do', away], [declined]], [FOUND]],
-    ['that is declined, while somebody else leaves the trace', [['do', declined]], []],
+  it.each<[string, ('write' | 'trace' | 'tell' | Error)[][], string[]]>([
+    ['that ends well', [['write', 'trace', 'tell']], ['its own']],
+    ['that finds nothing to do after all', [['write']], []],
+    ['that fails before it comes to its deed, while somebody else leaves the trace', [['trace', away]], []],
+    ['that fails before its deed is done', [['write', away]], []],
+    ['that fails before it tells', [['write', 'trace', away]], [FOUND]],
+    ['that fails after it has told', [['write', 'trace', 'tell', away]], ['its own']],
+    ['that is done by the next try', [['write', away], ['write', 'trace', 'tell']], ['its own']],
+    ['whose next try is declined', [['write', 'trace', away], ['write', declined]], [FOUND]],
+    ['that is declined, while somebody else leaves the trace', [['write', 'trace', declined]], []],
   ])('%s', async (_, passes, reasons) => {
     const { state, outside, leader } = world();
     const { journal, cutting } = leader();
     for (const steps of passes) {
-      const passing = journal.during(cutting('a'), async (operationId) => {
+      const passing = journal.during(async (page) => {
         for (const step of steps) {
           if (step instanceof Error) throw step;
-          if (step === 'do') outside.cut('a');
-          else outside.send(report, operationId);
+          await { write: () => page.write(cutting('a')), trace: () => outside.cut('a'), tell: () => page.tell(report) }[step]();
         }
-        return 'report';
       });
-      expect(await passing.catch((error: unknown) => error)).toBe(steps.at(-1));
+      expect(await passing.catch((error: unknown) => error)).toBe(steps.find((step) => step instanceof Error));
     }
     await minutes(1);
     expect(state.receipts.map(({ reason }) => reason)).toEqual(reasons);
     expect(state.data).toEqual({});
   });
 
-  it('writes nothing down when it has no deed', async () => {
-    const { state, leader } = world();
-    await leader().journal.during(undefined, () => Promise.resolve());
+  it.each([
+    [away, 2],
+    [late, 1],
+  ])('whose report ends in %s sends it %i times, though the trace is gone', async (error, times) => {
+    const { state, outside, leader } = world();
+    const send = vi.spyOn(outside, 'send').mockImplementationOnce(() => {
+      throw error;
+    });
+    const { journal, cutting } = leader();
+    await expect(journal.during((page) => page.write(cutting('a')).then(() => page.tell(report)))).rejects.toBe(error);
     await minutes(1);
-    expect(state.writes).toBe(0);
+    expect(send.mock.calls.map(([sent]) => sent)).toEqual(Array.from({ length: times }, () => report));
+    expect(state.data).toEqual({});
   });
 });

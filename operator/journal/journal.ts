@@ -38,6 +38,14 @@ export interface Outcome<D> {
   receipt: Promise<FinalisedResult> | undefined;
 }
 
+/** What one pass has of the journal. */
+export interface Page {
+  /** Just before it is done. If the pass then fails before it tells, the deed is looked for by its trace. */
+  write(deed: Deed): Promise<void>;
+  /** Rejects as `Outcome.receipt` does; only the report of a deed is sent again. */
+  tell(report: Report): Promise<FinalisedResult>;
+}
+
 /** Deeds that may have been done, or the report of those that were. Its key is the operation id of the receipt. */
 type Entry = { deeds: Deed[] } | { report: Report };
 
@@ -82,31 +90,36 @@ export class Journal {
     return outcome;
   }
 
-  /**
-   * For a pass that sends its own report, under the operation id that it is given; the deed is its last write to the API server. Settles as the pass does.
-   * Where that fails, the deed is looked for by its trace.
-   */
-  async during<T>(deed: Deed | undefined, pass: (operationId: string) => Promise<T>): Promise<T> {
+  /** For a pass that has one deed at most, as its last write to the API server, and tells of it among other things. Settles as the pass does. */
+  async during<T>(pass: (page: Page) => Promise<T>): Promise<T> {
     const id = randomUUID();
-    if (!deed) return pass(id);
-    const entry = { deeds: asKept([deed]) };
-    this.#busy.add(id);
-    await settlesWithin(this.#put(id, entry), WAIT_MS);
-    const giveBack = this.#answerFor(id, deed);
+    let untold: { entry: Entry; giveBack: () => void } | undefined;
+    const page: Page = {
+      write: async (deed) => {
+        const entry = { deeds: asKept([deed]) };
+        this.#busy.add(id);
+        await settlesWithin(this.#put(id, entry), WAIT_MS);
+        untold = { entry, giveBack: this.#answerFor(id, deed) };
+      },
+      tell: (report) => {
+        if (!untold) return this.sources.chain.send('reconcile.report', report);
+        untold = undefined;
+        return this.#tell(id, report);
+      },
+    };
     try {
-      const result = await pass(id);
-      this.#strike(id);
-      return result;
+      return await pass(page);
     } catch (error) {
-      if (isDeclined(error)) {
-        giveBack();
-        this.#strike(id);
-      } else {
+      if (untold && !isDeclined(error)) {
         this.#busy.delete(id);
-        this.#owe(id, entry);
+        this.#owe(id, untold.entry);
         this.#later();
+        untold = undefined;
       }
       throw error;
+    } finally {
+      untold?.giveBack();
+      if (untold) this.#strike(id);
     }
   }
 

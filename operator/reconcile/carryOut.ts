@@ -7,11 +7,12 @@ import { isKubeError, KubeError } from '../../kube/kubeError.js';
 import { RESOURCES, type KubeObject, type ResourceType } from '../../kube/kubeObject.js';
 import { serverSideApply } from '../../kube/serverSideApply.js';
 import { actionOf } from './childDeed.js';
-import type { Outcome, Step } from './plan.js';
+import type { ChildStep, Outcome, Step } from './plan.js';
 
 export interface Hands {
   api: KubeApi;
   chain: ChainWriter;
+  beforeChild?(step: ChildStep): Promise<void>;
 }
 
 /** The results of these say that nothing had to be changed. */
@@ -89,6 +90,7 @@ export async function carryOut(
   const outcome: Outcome = { actions: [], results: [], refused: undefined, applied: [], released: false };
   for (const step of steps) {
     if (step.do === 'dropFinalizer') await beforeRelease(outcome);
+    if (step.do === 'apply' || step.do === 'delete') await hands.beforeChild?.(step);
     await carryOutStep(hands, step, resource, object, outcome);
     if (outcome.refused && !('alone' in step)) break;
   }

@@ -1,7 +1,7 @@
-// What a plan does to a Deployment or Job, as the journal keeps it. Pure.
+// What a step does to a Deployment or Job, as the journal keeps it. Pure.
 import type { Resource } from '../../api/index.js';
 import type { Deed, Trace } from '../journal/deed.js';
-import type { ChildStep, Step } from './plan.js';
+import type { ChildStep } from './plan.js';
 
 /** As its receipt says it. */
 export function actionOf(step: ChildStep): string {
@@ -17,10 +17,7 @@ function traceOf(step: ChildStep, owner: string): Pick<Trace, 'uid' | 'has'> {
   return { uid, has: { metadata: { generation: generation + 1 } } };
 }
 
-/** A plan has one at most. */
-export function childDeed({ kind, metadata: { namespace = '', name, uid = '', generation = 0 } }: Resource, steps: readonly Step[]): Deed | undefined {
-  const step = steps.find((one) => one.do === 'apply' || one.do === 'delete');
-  if (!step) return undefined;
+export function childDeed({ kind, metadata: { namespace = '', name, uid = '', generation = 0 } }: Resource, step: ChildStep): Deed {
   return {
     object: { kind, namespace, name, uid },
     reason: `a pass over generation ${generation}`,

@@ -23,7 +23,7 @@ function stand() {
   const policies = { member: async () => ({ member: undefined, policyHeight: 7 }) } as unknown as PolicySetReader;
   const hands = { api: { patch: async () => ({}) }, chain: { send } } as unknown as Hands;
   const informer = { get: () => object } as unknown as Informer<BisoPolicy>;
-  const reconciler = new ResourceReconciler(policyObjectKind<BisoPolicy>('BisoPolicy', { policies, now: () => 0 }), informer, { ...hands, journal: journalTelling() }, new RefusalMemory(REFUSAL_STANDS_MS), { record: async () => undefined } as unknown as EventRecorder);
+  const reconciler = new ResourceReconciler(policyObjectKind<BisoPolicy>('BisoPolicy', { policies, now: () => 0 }), informer, { ...hands, journal: journalTelling(() => send('reconcile.report')) }, new RefusalMemory(REFUSAL_STANDS_MS), { record: async () => undefined } as unknown as EventRecorder);
   return { object, reconciler, puts: () => send.mock.calls.filter(([type]) => type === 'policy.put').length };
 }
 

@@ -3,7 +3,7 @@ import { boundedCache } from '../../api/boundedCache.js';
 import { setCondition, type ConditionInput } from '../../api/conditions.js';
 import type { Condition, ReceiptReference, Resource } from '../../api/index.js';
 import { cutText } from '../../receipts/write/buildStatement.js';
-import type { Journal } from '../journal/journal.js';
+import type { Journal, Page } from '../journal/journal.js';
 import type { RefusalMemory, Refused } from '../ledger/refusalMemory.js';
 import type { PassResult, Reconciler } from '../runtime/controller.js';
 import type { EventInput, EventRecorder } from '../runtime/eventRecorder.js';
@@ -50,7 +50,7 @@ interface Pass {
   policyHeight: number;
   /** Its generation has no receipt yet. */
   isNew: boolean;
-  operationId: string;
+  page: Page;
 }
 
 const CHAIN_IS_AWAY = ['Unreachable', 'Timeout', 'Expired', 'Unverified', 'NotStarted', 'Stopped', 'NoKey'];
@@ -109,7 +109,7 @@ export class ResourceReconciler<R extends Resource, Seen> implements Reconciler 
     }
 
     const { policyHeight } = seen;
-    const { outcome, receipt } = await this.hands.journal.during(childDeed(object, plan.steps), (operationId) => this.#act(key, object, plan, { policyHeight, isNew, operationId }));
+    const { outcome, receipt } = await this.hands.journal.during((page) => this.#act(key, object, plan, { policyHeight, isNew, page }));
     if (outcome.released) return { ...this.#forget(key, object), ...again };
     await this.#writeStatus(object, await this.kind.gather(object, refused, outcome.results.at(-1)?.height));
     if (!receipt) return { quiet: 'everything was as wanted', ...again };
@@ -117,13 +117,13 @@ export class ResourceReconciler<R extends Resource, Seen> implements Reconciler 
     return { receiptId: receipt.id, ...(outcome.refused ? { againMs: REFUSAL_STANDS_MS } : {}), ...again };
   }
 
-  async #act(key: string, object: R, plan: Plan, { policyHeight, isNew, operationId }: Pass): Promise<{ outcome: Outcome; receipt?: ReceiptReference }> {
+  async #act(key: string, object: R, plan: Plan, { policyHeight, isNew, page }: Pass): Promise<{ outcome: Outcome; receipt?: ReceiptReference }> {
     const outcome = await carryOut(
-      this.hands,
+      { ...this.hands, beforeChild: (step) => page.write(childDeed(object, step)) },
       this.#resource,
       object,
       plan.steps,
-      async ({ actions }) => void (await this.#report(object, 'applied', 'released', { actions, operationId })),
+      async ({ actions }) => void (await this.#report(object, 'applied', 'released', { actions, page })),
     );
     this.kind.applied?.(object, outcome);
     if (outcome.released) return { outcome };
@@ -132,7 +132,7 @@ export class ResourceReconciler<R extends Resource, Seen> implements Reconciler 
     if (!isNew && !refused && actions.length === 0) return { outcome };
     const settled = plan.steps.length === 0 ? plan.why : 'the ledger and the cluster are as the spec says';
     const reason = refused ? `${refused.code}: ${refused.reason}` : settled;
-    return { outcome, receipt: await this.#report(object, refused ? 'failed' : 'applied', reason, { actions, operationId }) };
+    return { outcome, receipt: await this.#report(object, refused ? 'failed' : 'applied', reason, { actions, page }) };
   }
 
   #remember(key: string, { metadata: { uid, generation = 0 } }: R, policyHeight: number, { refused, results }: Outcome): void {
@@ -171,7 +171,7 @@ export class ResourceReconciler<R extends Resource, Seen> implements Reconciler 
     return receiptId === undefined ? {} : { receiptId };
   }
 
-  async #report({ kind, metadata, status }: R, outcome: 'applied' | 'failed', reason: string, { actions, ...options }: { actions: string[]; operationId?: string }): Promise<ReceiptReference> {
+  async #report({ kind, metadata, status }: R, outcome: 'applied' | 'failed', reason: string, { actions, page }: { actions: string[]; page?: Page }): Promise<ReceiptReference> {
     const { namespace = '', name, uid = '', generation = 0 } = metadata;
     const report = {
       object: { kind, namespace, name, uid },
@@ -180,7 +180,7 @@ export class ResourceReconciler<R extends Resource, Seen> implements Reconciler 
       reason: cutText(reason, REASON_BYTES),
       actions: actions.map((action) => cutText(action, ACTION_BYTES)),
     };
-    const result = await this.hands.chain.send('reconcile.report', report, options);
+    const result = await (page ? page.tell(report) : this.hands.chain.send('reconcile.report', report));
     const memory = this.#memoryOf({ kind, metadata, status } as R);
     memory.receipt = { id: result.transactionId, height: result.height };
     memory.reported = generation;
