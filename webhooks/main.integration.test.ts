@@ -159,6 +159,7 @@ describe('the webhook server', () => {
     const missing = expect.stringContaining('was missing before a webhook server started') as string;
     // The oldest are of the first start, for the EncCluster was in force before it.
     await expect.poll(both).toEqual([[expect.stringContaining('was changed by "kubectl-patch", as it calls itself (admission.enc.metanode.io) before a webhook server started'), missing], [missing, missing]]);
+    expect(await (await fetch(`http://127.0.0.1:${ports[1]}/metrics`)).text()).toMatch(/^enc_webhook_configuration_tampered_seconds\{kind="ValidatingWebhookConfiguration"\} \d{10}/m);
   });
 
   it('puts its registration right when it starts, and ends in good order', async () => {

@@ -28,6 +28,12 @@ export function createMetrics() {
       labelNames: ['kind'] as const,
       registers,
     }),
+    tamperedAt: new Gauge({
+      name: 'enc_webhook_configuration_tampered_seconds',
+      help: 'Unix time at which this process last found a webhook configuration changed by somebody else.',
+      labelNames: ['kind'] as const,
+      registers,
+    }),
     restarts: new Counter({
       name: 'enc_webhook_watch_restarts_total',
       help: 'Watches that were begun again, by kind and cause.',

@@ -149,6 +149,7 @@ export class Upkeep {
     const { context, metrics, logger } = this.parts;
     const { kind, hooks } = tampering;
     metrics.tampered.inc({ kind });
+    metrics.tamperedAt.setToCurrentTime({ kind });
     logger.error(`${kind} was changed by somebody else`, { code: 'ConfigurationTampered', hooks });
     this.#unrecorded += 1;
     await recordTampering(context, tampering, () => this.#unrecorded > MOST_UNRECORDED).catch((error: unknown) => logger.error('a changed configuration gets no receipt', { code: 'UpkeepFailed', reason: reasonOf(error) }));

@@ -44,7 +44,7 @@ tests:
       # Series with a code in them begin with the first such answer.
       - { series: 'enc_webhook_answers_total{decision="failed"}', values: _x20 1+1x160 }
       - { series: 'enc_webhook_answers_total{decision="refused"}', values: _x20 100+100x160 }
-      - { series: enc_webhook_configuration_tampered_total, values: _x20 1x160 }
+      - { series: enc_webhook_configuration_tampered_seconds, values: _x20 600x160 }
       - { series: enc_webhook_certificate_expiry_seconds, values: 2592000x19 86400x160 }
       - { series: 'enc_operator_leader{pod="operator-0"}', values: 1x19 0x160 }
       - { series: enc_operator_hidden_pods_total, values: 0x19 1x160 }
@@ -75,10 +75,10 @@ tests:
           - { labels: '{alertname="HeapFilling"}', value: 70 }
           - { labels: '{alertname="CertificateExpiry"}', value: 70 }
 
-  - name: a changed configuration is told of for an hour, and again when it is changed again
+  - name: a changed configuration is told of for an hour, also when the process ends, and again by the next one
     interval: 30s
     input_series:
-      - { series: enc_webhook_configuration_tampered_total, values: _x20 1x159 2x20 }
+      - { series: enc_webhook_configuration_tampered_seconds, values: _x20 600x20 stale _x138 5400x20 }
     promql_expr_test:
       - { expr: 'count(ALERTS{alertname="ConfigurationTampered"})', eval_time: 65m, exp_samples: [{ value: 1 }] }
       - { expr: 'count(ALERTS{alertname="ConfigurationTampered"})', eval_time: 75m, exp_samples: [] }

@@ -115,8 +115,8 @@ spec:
             summary: A node runs a pod that the API server does not know; no policy applies to it.
             runbook_url: {{ $runbooks }}/hidden-pod.md
         - alert: ConfigurationTampered
-          # The series begins with the first, which increase() does not count.
-          expr: increase(enc_webhook_configuration_tampered_total[1h]) > 0 or (enc_webhook_configuration_tampered_total unless last_over_time(enc_webhook_configuration_tampered_total[1h] offset 1h))
+          # A counter would not show what a process finds as it starts.
+          expr: time() - max by (kind) (max_over_time(enc_webhook_configuration_tampered_seconds[1h])) < 3600
           labels: { severity: critical }
           annotations:
             summary: {{ "Somebody changed or deleted the {{ $labels.kind }}. Requests may have passed unasked." | quote }}
