@@ -138,6 +138,19 @@ describe('CompactBlocks', () => {
     expect([to.complete, to.sent]).toEqual([[], []]);
   });
 
+  it.each([
+    ['one transaction twice', [raws[0]!, raws[0]!], 0],
+    ['more bytes than a block may have', ['a', 'b', 'c'].map((letter) => letter.repeat(700_000)), 0],
+    ['just as many', ['a', 'b'].map((letter) => letter.repeat(1_000_000)), 1],
+  ])('is given leaves that name %s, all known here', (_, transactions, blocks) => {
+    const to = node();
+    new Set(transactions).forEach(to.has);
+    const { block, ...rest } = proposal(transactions);
+    to.compact.received(7, { ...rest, block: { header: block.header } }, transactions.map(leafOf));
+    vi.advanceTimersByTime(10);
+    expect([to.complete.length, to.sent]).toEqual([blocks, []]);
+  });
+
   it('sends votes and round changes without a block as they are', () => {
     const { compact } = node();
     const roundChange = { from: 1, payload: { type: 'roundChange', height: 1, round: 1, preparedRound: null, preparedDigest: null }, signature: '', prepares: [], block: null } as const;

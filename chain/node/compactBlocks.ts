@@ -60,14 +60,14 @@ export class CompactBlocks {
 
   /** The core checks the message; here only its form, for it is kept, and that the leaves are those of the header, so that nothing is fetched for a block that cannot be. */
   received(from: number, message: unknown, leaves: string[]): void {
-    if (leaves.length > this.limits.maxBlockTransactions) return;
+    const wanted = new Set(leaves);
+    if (leaves.length > this.limits.maxBlockTransactions || wanted.size < leaves.length) return;
     const sent = readMessage<Incomplete['message']['block']>(message);
     if (!sent || !('block' in sent) || sent.block === null || faultOf(withoutBodies, sent.block) !== undefined) return;
     if (sent.block.header.transactionsRoot !== toHex(merkleRoot(leaves.map((leaf) => fromHex(leaf))))) return;
     const before = this.#incomplete.get(from);
     clearTimeout(before?.timer);
     // Of the same block, perhaps: where it takes longer than a round to come, it would otherwise never be whole.
-    const wanted = new Set(leaves);
     const bodies = new Map([...(before?.bodies ?? [])].filter(([leaf]) => wanted.has(leaf)));
     const size = [...bodies.values()].reduce((sum, raw) => sum + raw.length, 0);
     const incomplete: Incomplete = { message: { ...sent, block: sent.block }, leaves, bodies, size, timer: undefined };
@@ -123,10 +123,13 @@ export class CompactBlocks {
     this.#incomplete.delete(peer);
   }
 
+  /** False while transactions are missing. */
   #finish(from: number, incomplete: Incomplete): boolean {
     const transactions = incomplete.leaves.map((leaf) => incomplete.bodies.get(leaf) ?? this.#find(leaf));
     if (transactions.includes(undefined)) return false;
     this.#incomplete.delete(from);
+    // Of what is here already, a few leaves name more than any message could carry.
+    if (transactions.reduce((sum, raw) => sum + raw!.length, 0) > this.limits.maxBlockBytes) return true;
     this.#received.set(from, new Map(incomplete.leaves.map((leaf, index) => [leaf, transactions[index]!])));
     const { header } = incomplete.message.block;
     this.hooks.complete(from, { ...incomplete.message, block: { header, transactions } });

@@ -26,3 +26,9 @@ it('does not count the time in which the whole process stood still', () => {
   const share = new TimeShare();
   expect(share.took(1_000, 61_000)).toBe(0);
 });
+
+it('holds up a peer whose every piece of work takes as long as a standstill', () => {
+  const share = new TimeShare();
+  const waits = Array.from({ length: 10 }, (_, i) => share.took(2_000 * i, 2_000 * (i + 1)));
+  expect(waits.at(-1)).toBeGreaterThan(2_000);
+});

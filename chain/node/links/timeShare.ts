@@ -13,7 +13,9 @@ export class TimeShare {
 
   /** Work took from `began` to `now`, in ms; returns for how long nothing more is to be read. */
   took(began: number, now: number): number {
-    this.#taken = Math.max(0, this.#taken - (now - this.#at) * SHARE) + Math.min(now - began, LONGEST_MS);
+    const work = Math.min(now - began, LONGEST_MS);
+    // Nor does the rest of that time count for it: very long work would earn more than it costs.
+    this.#taken = Math.max(0, this.#taken - (began - this.#at + work) * SHARE) + work;
     this.#at = now;
     return Math.max(0, (this.#taken - BURST_MS) / SHARE);
   }
