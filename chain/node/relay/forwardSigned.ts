@@ -21,7 +21,9 @@ export function forwardSigned(pool: EndpointPool, timeoutMs: number, own: Reques
 async function ask(pool: EndpointPool, path: string, timeoutMs: number): Promise<{ status: number; type: string; body: string }> {
   for (const { transport } of pool.ordered(Date.now())) {
     try {
-      return await transport.text(path, timeoutMs);
+      const answer = await transport.text(path, timeoutMs);
+      // Node's client takes any three digits for a status; its server throws at some.
+      if (answer.status >= 200 && answer.status < 600) return answer;
     } catch {
       // The next one; that none answers is said below.
     }
