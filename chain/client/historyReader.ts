@@ -39,7 +39,8 @@ export class HistoryReader {
       timeoutMs,
       read: (body) => {
         const answer = historyAnswer(body, 'answer');
-        this.chain.prove(answer);
+        // Also of a header that is known: this certificate is the one that is saved.
+        this.chain.certify(answer);
         if (answer.header.height < floor) throw new BehindError(`at height ${answer.header.height}, ${floor} is needed`);
         const verdict = verifyPart(answer, range);
         if (!verdict.ok) throw unverified(verdict.message);

@@ -94,6 +94,7 @@ describe('receipts', () => {
     };
     const [[forged], [honest]] = [testBundles(first, [testFacts(0)]), testBundles(second, [testFacts(0)])];
     expect(await read({ ...honest!, steps })).toMatchObject({ header: { height: 7 } });
+    await expect(read({ ...honest!, steps: [...steps, ...steps] })).rejects.toThrow(code('Unverified', /steps that do not lead on/));
     await expect(read(forged!)).rejects.toThrow(code('Unverified', /block 7 is signed by the validator set/));
     await expect(read({ ...forged!, steps })).rejects.toThrow(code('Unverified'));
   });

@@ -9,7 +9,7 @@ import type { FinalisedBlock, UnsignedValidatorsChange } from '../types.js';
 import { setSteps } from './api/validatorRoutes.js';
 import { ChainState } from './chainState.js';
 import { replayChain } from './replayChain.js';
-import { edgeOf, verifyManifest, type SnapshotManifest } from './snapshot/manifest.js';
+import { edgeOf, verifyManifest, verifyPart, type SnapshotManifest } from './snapshot/manifest.js';
 import { temporaryDirectory } from './testing/temporaryDirectory.js';
 import { testCertificate, testChain, testReport, testTransaction } from './testing/testChain.js';
 import { testSet } from './testing/testSet.js';
@@ -149,7 +149,7 @@ describe('a chain with saved changes of the set', () => {
       ['its steps', (steps) => steps, undefined, undefined],
       ['a step again that nobody signed', (steps) => [...steps, unsigned(steps[0]!)], NOT_LEADING, NOT_LEADING],
       ['another last block of the first term', ([first, second]) => [forged(first!, { timestamp: 1 }), second!], undefined, NOT_SAVED],
-      ['one step for the two', ([first, second]) => [forged(first!, { nextValidatorsHash: second!.header.nextValidatorsHash }, second!.set)], undefined, NOT_SAVED],
+      ['one step for the two', ([first, second]) => [forged(first!, { nextValidatorsHash: second!.header.nextValidatorsHash }, second!.set)], 'the state at block 8 has other changes of the validator set than the steps that were offered with it', NOT_SAVED],
     ])('with %s', async (_, change, ...faults) => {
       const { blocks, changes } = await genuine();
       const { shownHead: { header, certificate, tree }, store } = await opened([], blocks);
@@ -157,7 +157,7 @@ describe('a chain with saved changes of the set', () => {
       const manifest: SnapshotManifest = { version: 1, header, certificate: certificate!, steps: change(changes), depth: 0, parts: [tree.part(0, 0)], edge };
       const faultFor = ({ knownSet }: ChainState): string | undefined => {
         try {
-          return void verifyManifest(network.genesis, manifest, knownSet);
+          return void verifyPart(verifyManifest(network.genesis, manifest, knownSet), 0, [...store.list('')]);
         } catch (error) {
           return (error as Error).message;
         }

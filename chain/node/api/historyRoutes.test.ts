@@ -34,6 +34,8 @@ afterAll(async () => {
   rmSync(directory, { recursive: true, force: true });
 });
 
+const certify = vi.fn();
+
 /** `tamper` is what a validator that lies makes of its answer. */
 function reader(tamper: (answer: Record<string, unknown>) => object = (answer) => answer): HistoryReader {
   const record = canonicalJson([...store.history(scope, 1, BLOCKS)].at(-1)!.after);
@@ -47,7 +49,7 @@ function reader(tamper: (answer: Record<string, unknown>) => object = (answer) =
     answers += 1;
     return read(tamper((await route!.handle({ scope: query.get('scope')!, from: Number(query.get('from')), to: Number(query.get('to')) }, undefined as never, undefined as never)) as Record<string, unknown>));
   };
-  return new HistoryReader({ ask } as unknown as Validators, { chainId: 'test-chain', sets: { steps: [] }, started: true, head: head.header, prove: vi.fn() } as unknown as HeaderChain);
+  return new HistoryReader({ ask } as unknown as Validators, { chainId: 'test-chain', sets: { steps: [] }, started: true, head: head.header, certify } as unknown as HeaderChain);
 }
 
 it('comes in parts that end between two blocks', async () => {
@@ -64,6 +66,13 @@ it.each<[string, (statements: string[]) => string[]]>([
 ])('is refused without %s', async (_, change) => {
   const short = reader((answer) => ({ ...answer, statements: change(answer['statements'] as string[]) }));
   await expect(short.read({ scope, from: 1, to: BLOCKS }, 1_000)).rejects.toThrow(/lead to|is not shown|ends before/);
+});
+
+it('is refused for its certificate, also at a header that is known: that is saved with it', async () => {
+  certify.mockImplementationOnce(() => {
+    throw new Error('not signed');
+  });
+  await expect(reader().read({ scope, from: 1, to: BLOCKS }, 1_000)).rejects.toThrow('not signed');
 });
 
 it('does not go on for ever with a validator that shows the same part again', async () => {

@@ -12,7 +12,7 @@ import { array, hex, integer, literal, object, ShapeError, text, type Shape } fr
 import type { BlockHeader, Certificate, SetStep } from '../../../receipts/types.js';
 import { validatorsHash } from '../../../receipts/validatorSet.js';
 import { setAt } from '../../ledger/validators/validatorSets.js';
-import type { Genesis } from '../../types.js';
+import { stateKeys, type Genesis, type ValidatorSetIndex } from '../../types.js';
 import { NodeError } from '../nodeError.js';
 import type { KnownSet } from '../trustedChanges.js';
 
@@ -132,14 +132,20 @@ export function edgeOf(logSize: number, readTile: (level: number, index: number)
 }
 
 /** The records of a part when they are all of it and nothing else. Throws NodeError 'BadSnapshot'. */
-export function verifyPart({ header, depth, parts }: SnapshotManifest, index: number, value: unknown): StateRecord[] {
+export function verifyPart({ header, depth, parts, steps }: SnapshotManifest, index: number, value: unknown): StateRecord[] {
   const records = shaped(recordsShape, value, `part ${index}`);
   const stranger = records.find(([key]) => partOfKey(key, depth) !== index);
   if (stranger) throw bad(`part ${index} of the state at block ${header.height} holds "${stranger[0].slice(0, 80)}", which belongs elsewhere`);
   if (new Set(records.map(([key]) => key)).size !== records.length) throw bad(`part ${index} of the state at block ${header.height} holds a record twice`);
   if (!isSamePart(SparseMerkleTree.fromEntries(records).part(depth, index), parts[index]!)) throw bad(`part ${index} is not the state at block ${header.height}`);
+  const sets = records.find(([key]) => key === stateKeys.validatorSets);
+  if (sets && !hasEveryStep(JSON.parse(sets[1]) as ValidatorSetIndex, steps, header.height)) throw bad(`the state at block ${header.height} has other changes of the validator set than the steps that were offered with it`);
   return records;
 }
+
+/** Where a set came back, the steps between lead nowhere else, and their absence shows only in the state. */
+const hasEveryStep = ({ since }: ValidatorSetIndex, steps: readonly SetStep[], height: number): boolean =>
+  since.slice(1).filter((first) => first <= height + 1).join() === steps.map(({ header }) => header.height + 1).join();
 
 function shaped<T>(shape: Shape<T>, value: unknown, path: string): T {
   try {
