@@ -80,6 +80,7 @@ describe('Leadership', () => {
     on.start = [() => new Promise((resolve, reject) => (started = () => goOn(resolve, reject)))];
     void on.leadership.run();
     await vi.waitFor(() => expect(on.told).toContain('start 0'));
+    expect(await on.leads()).toBe(false);
     on.lose('no answer');
     await vi.waitFor(() => expect(on.told).toContain('start 1'));
     started();

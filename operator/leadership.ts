@@ -92,14 +92,14 @@ export class Leadership {
     const { client, logger, metrics, identity, connect } = this.options;
     const api = connect();
     const operator = (this.#operator = this.makeOperator({ ...this.options, api, informers: this.#informers, books: this.#books }));
-    metrics.leader.set(1);
+    const turn = new AbortController();
     const starting = operator.start();
     const leading = starting.then(() => {
+      if (!turn.signal.aborted) metrics.leader.set(1);
       this.#fault = undefined;
       logger.info('leading', { identity, chainId: client.chainId, height: client.head().height });
       return over;
     });
-    const turn = new AbortController();
     // Another may reach the validators.
     await Promise.race([over, leading, starting.then(() => chainLost(client, turn.signal))]).catch((error: unknown) => this.#cannot(error));
     turn.abort();

@@ -176,6 +176,7 @@ export class Operator {
     clearInterval(this.#listening);
     this.options.metrics.unheardNodes.set(0);
     this.options.metrics.agreementExpiry.set(0);
+    this.options.metrics.hiddenPodsRunning.set(0);
     this.#sampler.stop();
     this.#watch.stop();
     this.#feed.stop();

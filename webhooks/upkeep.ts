@@ -93,9 +93,9 @@ export class Upkeep {
     const { logger, metrics } = this.parts;
     try {
       await this.#renewCertificate();
-      metrics.certificateExpiry.set(this.serving.expires.getTime() / 1000);
       if (!this.#hasLookedBack) await this.#lookBack();
       await this.#register();
+      metrics.certificateExpiry.set(this.serving.expires.getTime() / 1000);
       return true;
     } catch (error) {
       logger.error('upkeep failed; trying again', { code: 'UpkeepFailed', reason: reasonOf(error) });

@@ -12,6 +12,12 @@ tests:
       - { series: 'bpci_validator_missing{pod="validator-1",validator="validator-0"}', values: 1x180 }
       - { series: 'bpci_volume_free_bytes{pod="validator-0"}', values: 21x180 }
       - { series: 'bpci_volume_size_bytes{pod="validator-0"}', values: 100x180 }
+      - { series: bpci_height, values: 1+15x180 }
+      # Restarted by an upgrade.
+      - { series: 'bpci_validator_missing{pod="validator-0",validator="validator-2"}', values: 1x3 0x60 1x4 0x110 }
+      - { series: 'bpci_validator_missing{pod="validator-1",validator="validator-2"}', values: 1x180 }
+      - { series: 'enc_webhook_answers_total{code="TooLarge",decision="failed"}', values: 0+1x180 }
+      - { series: 'enc_webhook_certificate_expiry_seconds{pod="starting"}', values: 0x180 }
       - { series: bpci_mempool_transactions, values: 0x10 5000x2 0x170 }
       - { series: 'bpci_evidence_total{kind="commit"}', values: 0x180 }
       - { series: 'enc_webhook_answers_total{decision="failed"}', values: 0x10 1x170 }
@@ -83,6 +89,28 @@ tests:
       - { expr: 'count(ALERTS{alertname="ConfigurationTampered"})', eval_time: 65m, exp_samples: [{ value: 1 }] }
       - { expr: 'count(ALERTS{alertname="ConfigurationTampered"})', eval_time: 75m, exp_samples: [] }
       - { expr: 'count(ALERTS{alertname="ConfigurationTampered"})', eval_time: 95m, exp_samples: [{ value: 1 }] }
+
+  - name: programs that start again and again, or never get ready, and a pod that stays hidden
+    interval: 30s
+    input_series:
+      - { series: bpci_height, values: 7x180 }
+      - { series: bpci_halted, values: 0x180 }
+      - { series: 'bpci_validator_missing{pod="validator-0",validator="validator-2"}', values: &looping 1x8 0 1x8 0 1x8 0 1x8 0 1x8 0 1x8 0 1x8 0 1x8 0 1x8 0 1x8 0 1x8 0 1x8 0 1x8 0 1x8 0 1x8 0 1x8 0 1x8 0 1x8 0 1x8 }
+      - { series: 'bpci_validator_missing{pod="validator-1",validator="validator-2"}', values: *looping }
+      - { series: enc_webhook_certificate_expiry_seconds, values: 0x180 }
+      - { series: enc_operator_leader, values: 1x180 }
+      - { series: enc_operator_hidden_pods_total, values: 0 1x179 }
+      - { series: enc_operator_hidden_pods, values: 0 1x179 }
+    promql_expr_test:
+      # Without a break for the last hour.
+      - expr: count by (alertname) (count_over_time(ALERTS{alertstate="firing"}[1h]) >= 120)
+        eval_time: 90m
+        exp_samples:
+          - { labels: '{alertname="ChainHalted"}', value: 1 }
+          - { labels: '{alertname="ValidatorMissing"}', value: 1 }
+          - { labels: '{alertname="WebhookErring"}', value: 1 }
+          - { labels: '{alertname="HiddenPod"}', value: 1 }
+      - { expr: 'ALERTS{alertname="CertificateExpiry"}', eval_time: 90m, exp_samples: [] }
 
   - name: programs that have ended report nothing
     interval: 30s

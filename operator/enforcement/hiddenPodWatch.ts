@@ -15,13 +15,15 @@ export interface HiddenPodSources {
   chain: Pick<ChainWriter, 'send'>;
   events: Pick<EventRecorder, 'record'>;
   logger: Logger;
-  metrics: Pick<OperatorMetrics, 'hiddenPods'>;
+  metrics: Pick<OperatorMetrics, 'hiddenPods' | 'hiddenPodsRunning'>;
   running: KnownPods;
   node: (name: string) => Node | undefined;
 }
 
 export class HiddenPodWatch {
   readonly #pods: HiddenPods;
+  /** Those that the API server itself did not know. */
+  readonly #found = new Map<string, { node: string; uid: string }>();
 
   constructor(private readonly sources: HiddenPodSources) {
     this.#pods = new HiddenPods(sources.running);
@@ -34,6 +36,12 @@ export class HiddenPodWatch {
 
   look(node: string, summary: StatsSummary): void {
     for (const pod of this.#pods.look(node, summary)) void this.#tell(node, pod);
+    this.#count();
+  }
+
+  #count(): void {
+    for (const [key, { node, uid }] of this.#found) if (!this.#pods.isThere(node, uid) || !this.sources.node(node)) this.#found.delete(key);
+    this.sources.metrics.hiddenPodsRunning.set(this.#found.size);
   }
 
   /** Never rejects: what could not be recorded is told at the next look. */
@@ -44,6 +52,8 @@ export class HiddenPodWatch {
     const object = this.sources.node(node);
     try {
       if (await this.#isKnown(pod)) return this.#pods.untold(node, pod);
+      this.#found.set(`${node} ${pod.uid}`, { node, uid: pod.uid });
+      this.#count();
       // About the pod, and begun as the compliance report of its namespace looks for it.
       const { transactionId } = await chain.send('reconcile.report', { object: { kind: 'Pod', ...pod }, generation: 0, outcome: 'failed', reason: `Guard/NotCertified: ${reason}`, actions: [`found on node ${node}`] });
       metrics.hiddenPods.inc();

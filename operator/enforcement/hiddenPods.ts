@@ -70,6 +70,11 @@ export class HiddenPods {
     this.#toldOf.set(node, this.#told(node) - 1);
   }
 
+  /** Whether it was there at the last look. */
+  isThere(node: string, uid: string): boolean {
+    return this.#times(node, uid) > 0;
+  }
+
   #told(node: string): number {
     return this.#toldOf.get(node) ?? 0;
   }

@@ -70,6 +70,7 @@ export function createMetrics() {
       help: 'Pods found on a node that the API server does not know.',
       registers,
     }),
+    hiddenPodsRunning: new Gauge({ name: 'enc_operator_hidden_pods', help: 'Pods that the API server does not know, and that a node still ran at the last look, with or without a receipt; as the leader sees it.', registers }),
     networkPolicies: new Counter({
       name: 'enc_operator_network_policies_total',
       help: 'NetworkPolicies written, by what was done: Made, Changed, Mended (somebody had edited it), Removed.',
@@ -78,7 +79,7 @@ export function createMetrics() {
     }),
     unheardNodes: new Gauge({ name: 'enc_operator_unheard_nodes', help: 'Nodes that are ready in the cluster, and whose heartbeats no longer reach the chain; as the leader sees it.', registers }),
     agreementExpiry: new Gauge({ name: 'enc_operator_agreement_expiry_seconds', help: 'When the first admitted pod is left without an agreement, since the epoch; 0 when none will be, or this is not the leader.', registers }),
-    leader: new Gauge({ name: 'enc_operator_leader', help: '1 while this process holds the lease.', registers }),
+    leader: new Gauge({ name: 'enc_operator_leader', help: '1 while this process holds the lease and its controllers run.', registers }),
     restarts: new Counter({
       name: 'enc_operator_watch_restarts_total',
       help: 'Watches that were begun again, by kind and cause.',

@@ -28,16 +28,16 @@ spec:
     - name: mainnet
       rules:
         - alert: ChainHalted
-          # Who has ended reports nothing.
-          expr: min(bpci_halted) > 0 or absent_over_time(bpci_halted[1m])
+          # Who has just started, as in a crash loop, knows of no halt yet. Who has ended reports nothing.
+          expr: min(bpci_halted) > 0 or max(max_over_time(bpci_height[3m])) == max(max_over_time(bpci_height[3m] offset 3m)) or absent_over_time(bpci_halted[1m])
           for: 10s
           labels: { severity: critical }
           annotations:
             summary: No block is decided. No pod is placed and no policy changes until a quorum is back.
             runbook_url: {{ $runbooks }}/chain-halted.md
         - alert: ValidatorMissing
-          {{- /* Of two here, one can tell of the other. */}}
-          expr: {{ printf "count by (validator) (bpci_validator_missing == 1) > %d" (ternary 1 0 (ge (int .Values.validators.replicas) 3)) | quote }}
+          {{- /* Of two here, one can tell of the other. One in a crash loop is back for a moment every five minutes. */}}
+          expr: {{ printf "count by (validator) (bpci_validator_missing == 1 or (bpci_validator_missing and avg_over_time(bpci_validator_missing[30m]) > 0.5)) > %d" (ternary 1 0 (ge (int .Values.validators.replicas) 3)) | quote }}
           # An upgrade takes each away for a minute or two.
           for: 5m
           labels: { severity: warning }
@@ -45,12 +45,12 @@ spec:
             summary: {{ "Others have no link to {{ $labels.validator }}." | quote }}
             runbook_url: {{ $runbooks }}/validator-missing.md
         - alert: WebhookErring
-          # For longer than the rate remembers a single one.
-          expr: sum(rate(enc_webhook_answers_total{decision="failed"}[2m])) > 0 or absent_over_time(enc_webhook_certificate_expiry_seconds[1m])
+          # For longer than the rate remembers a single one. Those codes blame the request, and a webhook that is not ready has no certificate.
+          expr: sum(rate(enc_webhook_answers_total{code!~"Malformed|TooLarge|TooNew|AdmissionConflict",decision="failed"}[2m])) > 0 or max(enc_webhook_certificate_expiry_seconds) == 0 or absent_over_time(enc_webhook_certificate_expiry_seconds[1m])
           for: 3m
           labels: { severity: critical }
           annotations:
-            summary: The webhooks answer with errors, or none is there. The API server refuses what they should decide.
+            summary: The webhooks answer with errors, or none is ready. The API server refuses what they should decide.
             runbook_url: {{ $runbooks }}/webhook-erring.md
         - alert: OperatorMissing
           expr: sum(enc_operator_leader) == 0 or absent_over_time(enc_operator_leader[1m])
@@ -109,7 +109,7 @@ spec:
             summary: A validator signed two conflicting messages.
             runbook_url: {{ $runbooks }}/validator-evidence.md
         - alert: HiddenPod
-          expr: increase(enc_operator_hidden_pods_total[1h]) > 0
+          expr: sum(increase(enc_operator_hidden_pods_total[1h])) > 0 or max(enc_operator_hidden_pods * enc_operator_leader) > 0
           labels: { severity: critical }
           annotations:
             summary: A node runs a pod that the API server does not know; no policy applies to it.
@@ -129,7 +129,7 @@ spec:
             summary: The operator cannot write a namespace's NetworkPolicies. Flows that traffic rules close may be open.
             runbook_url: {{ $runbooks }}/network-policy-failing.md
         - alert: CertificateExpiry
-          expr: min(enc_webhook_certificate_expiry_seconds) - time() < 7 * 86400
+          expr: min(enc_webhook_certificate_expiry_seconds > 0) - time() < 7 * 86400
           for: 1h
           labels: { severity: warning }
           annotations:

@@ -58,6 +58,8 @@ spec:
             {{- end }}
           env:
             - {{ include "mainnet.malloc" . }}
+            # For whoever runs bpci in this pod.
+            - { name: BPCI_ENDPOINT, value: "http://127.0.0.1:{{ .Values.ports.api }}" }
           ports:
             - { name: api, containerPort: {{ .Values.ports.api }} }
             - { name: metrics, containerPort: {{ .Values.ports.metrics }} }
