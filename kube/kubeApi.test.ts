@@ -138,6 +138,12 @@ it('answers while it follows more than it has connections for questions', async 
   close();
 });
 
+it('does not parse a kubelet’s answer of nothing but values', async () => {
+  const { api, close } = await serverWith((_, response) => void response.end(`[${'{},'.repeat(600_000)}{}]`));
+  await expect(api.get('/summary', {}, 2_000_000)).rejects.toThrow('more than 1000000 values');
+  close();
+});
+
 it('keeps no more lines than fit, though all are wanted', async () => {
   const { api, close } = await serverWith((_, response) => void response.end(`${'x'.repeat(1_023)}\n`.repeat(17 * 1_024)));
   await expect(api.lines('/metrics', () => true)).rejects.toMatchObject({ code: 'TooLong' });

@@ -2,6 +2,7 @@
 // Plain JSON, because a pod's spec is hashed as the API server states it: typed clients drop fields that they do not know.
 import type { ClientRequest, IncomingMessage, RequestOptions } from 'node:http';
 import https from 'node:https';
+import { parseAnswer } from '../api/parseAnswer.js';
 import { readBody } from '../api/readBody.js';
 import { settlesWithin } from '../api/settlesWithin.js';
 import { KubeError } from './kubeError.js';
@@ -12,7 +13,7 @@ export type PatchType =
 
 /** Everything rejects with KubeError: its `code` is the Status reason, or 'Unreachable' when there was no answer. */
 export interface KubeApi {
-  /** `longest`, in bytes: of an answer that is a kubelet's, or whoever else's the API server passes on. Rejects with KubeError 'TooLong' beyond. */
+  /** `longest`, in bytes: of an answer that is a kubelet's, or whoever else's the API server passes on. Rejects with KubeError 'TooLong' beyond, and with SyntaxError where it holds too many values. */
   get<T>(path: string, query?: Query, longest?: number): Promise<T>;
   create<T>(path: string, body: unknown, query?: Query): Promise<T>;
   replace<T>(path: string, body: unknown, query?: Query): Promise<T>;
@@ -213,7 +214,7 @@ export class HttpsKubeApi implements KubeApi {
     const status = answer.statusCode ?? 0;
     for (const warning of warningsIn(answer.headers.warning)) this.warned(warning);
     if (status < 200 || status > 299) throw KubeError.fromAnswer(`${method} ${path}`, status, text);
-    return JSON.parse(text) as T;
+    return (longest === undefined ? JSON.parse(text) : parseAnswer(text)) as T;
   }
 
   get<T>(path: string, query?: Query, longest?: number): Promise<T> {

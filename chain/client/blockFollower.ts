@@ -12,7 +12,7 @@ import type { Endpoint } from './endpointPool.js';
 import { followEvents } from './eventStream.js';
 import { unverified, type HeaderChain } from './headerChain.js';
 import { UnknownSetError } from './knownSets.js';
-import { parseAnswer } from './parseAnswer.js';
+import { parseAnswer } from '../../api/parseAnswer.js';
 import type { Timing } from './timing.js';
 import type { FinalisedResult } from './types.js';
 import { verifyBody } from './verifyBlock.js';

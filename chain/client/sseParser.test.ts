@@ -31,6 +31,10 @@ describe('SseParser', () => {
     expect(process.cpuUsage(began).user).toBeLessThan(3_000_000);
   });
 
+  it('takes no event of countless lines', () => {
+    expect(() => new SseParser(10_000).push(`${'a\n'.repeat(1_001)}\n`)).toThrow('more than 1000 lines');
+  });
+
   it('keeps nothing that is longer than allowed', () => {
     const parser = new SseParser(10);
     expect(parser.push('data: 1\n\ndata: 2\n\n')).toHaveLength(2);

@@ -5,6 +5,9 @@ export interface ServerSentEvent {
   data: string;
 }
 
+/** Validators write three. Each takes many times its length in memory. */
+const MOST_LINES = 1_000;
+
 export class SseError extends Error {
   override readonly name = 'SseError';
   readonly code = 'EventTooLarge';
@@ -33,7 +36,9 @@ export class SseParser {
 function readEvent(block: string): ServerSentEvent | undefined {
   let event = 'message';
   const data: string[] = [];
-  for (const line of block.split('\n')) {
+  const lines = block.split('\n', MOST_LINES + 1);
+  if (lines.length > MOST_LINES) throw new SseError(`an event has more than ${MOST_LINES} lines`);
+  for (const line of lines) {
     const colon = line.indexOf(':');
     const field = colon < 0 ? line : line.slice(0, colon);
     const value = colon < 0 ? '' : line.slice(line[colon + 1] === ' ' ? colon + 2 : colon + 1);

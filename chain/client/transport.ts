@@ -1,9 +1,9 @@
 // HTTP to one validator: connections kept alive, answers bounded in size and time, errors with a code.
 import type { Agent, ClientRequest, IncomingMessage } from 'node:http';
 import https from 'node:https';
-import { http } from '../../api/http.js';
+import { http, refuseUpgrade } from '../../api/http.js';
+import { parseAnswer } from '../../api/parseAnswer.js';
 import { readBody } from '../../api/readBody.js';
-import { parseAnswer } from './parseAnswer.js';
 
 export type TransportErrorCode = 'BadEndpoint' | 'Unreachable' | 'TimedOut' | 'TooLarge' | 'BadAnswer' | 'Gone';
 /** The status of what a validator has dropped, or never had (RFC 9110, 15.5.11). */
@@ -114,6 +114,7 @@ export class Transport {
     return new Promise((resolve, reject) => {
       const sent = this.#client.request(new URL(path, this.#base), { method, headers, signal, agent: this.#agent }, resolve);
       begun?.(sent);
+      refuseUpgrade(sent);
       sent.on('error', (error: NodeJS.ErrnoException) => {
         // The validator closed a kept connection just as it was taken up again: nothing was received, a new one is tried.
         if (sent.reusedSocket && error.code === 'ECONNRESET' && !signal?.aborted) this.#send(request, begun).then(resolve, reject);
@@ -122,6 +123,12 @@ export class Transport {
       sent.end(body);
     });
   }
+}
+
+/** Over a connection of its own. Instead of `fetch`, which inflates and parses whatever it is sent. */
+export async function requestOnce(endpoint: string, request: Request): Promise<Answer> {
+  const transport = new Transport(endpoint);
+  return transport.request(request).finally(() => transport.close());
 }
 
 const readText = (response: IncomingMessage): Promise<string> => readBody(response, MAX_ANSWER_BYTES, () => new TransportError('TooLarge', `the answer is larger than ${MAX_ANSWER_BYTES} bytes`));

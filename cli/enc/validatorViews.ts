@@ -1,4 +1,5 @@
 // What each validator says of itself, and what the others say of those that do not answer: informative, believed by nobody.
+import { requestOnce } from '../../chain/client/transport.js';
 import type { NodeStatus } from '../../chain/node/api/context.js';
 import { isCutOff } from '../../chain/node/nodeStatus.js';
 
@@ -15,8 +16,8 @@ export interface ValidatorView {
 
 async function statusOf(endpoint: string): Promise<NodeStatus | undefined> {
   try {
-    const response = await fetch(`${endpoint}/v1/status`, { signal: AbortSignal.timeout(TIMEOUT_MS) });
-    return response.ok ? ((await response.json()) as NodeStatus) : undefined;
+    const { status, body } = await requestOnce(endpoint, { path: '/v1/status', timeoutMs: TIMEOUT_MS });
+    return status === 200 ? (body as NodeStatus) : undefined;
   } catch {
     return undefined;
   }

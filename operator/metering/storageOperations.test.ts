@@ -52,6 +52,10 @@ describe('storageOperationsIn', () => {
     ['no container whose cgroup is not told', [read('9f31', 4), 'container_fs_reads_total{} 4'], undefined],
   ])('takes %s', (_, lines, storageOperations) => expect(storageOperationsIn(lines).get(WEB)).toEqual(storageOperations && { storageOperations }));
 
+  it('reads a line of a megabyte that is made to be tried from everywhere', () => {
+    expect(storageOperationsIn([read(`${`/pod${WEB}`.repeat(25_000)}\rx`, 1)]).size).toBe(0);
+  });
+
   it('gives whole numbers or nothing, whatever it is told', () => {
     fc.assert(
       fc.property(fc.array(fc.oneof(fc.string(), fc.double().map((count) => read(pod, count)))), (lines) => {

@@ -5,8 +5,8 @@ import type { ResourceUsage } from '../../receipts/types.js';
 const COUNTERS = ['container_fs_reads_total{', 'container_fs_writes_total{'];
 /** After other labels, for they are sorted; a quote within a value is written \". */
 const CGROUP = ',id="';
-/** As /kubepods/burstable/podUID/CONTAINER, or /kubepods.slice/kubepods-podUID.slice/cri-containerd-CONTAINER.scope with _ for - in the uid. Static pods have no such uid. */
-const POD = /[/-]pod([\da-f]{8}(?:[-_][\da-f]{4}){3}[-_][\da-f]{12})(?:\.slice)?(\/.*)?$/;
+/** As /kubepods/burstable/podUID/CONTAINER, or /kubepods.slice/kubepods-podUID.slice/cri-containerd-CONTAINER.scope with _ for - in the uid. Static pods have no such uid. Without the flag s, a \r would have it try again from every uid before. */
+const POD = /[/-]pod([\da-f]{8}(?:[-_][\da-f]{4}){3}[-_][\da-f]{12})(?:\.slice)?(\/.*)?$/s;
 
 /** Whether a line of the metrics is one that `storageOperationsIn` reads. */
 export const countsOperations = (line: string): boolean => COUNTERS.some((counter) => line.startsWith(counter));

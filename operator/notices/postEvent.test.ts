@@ -40,6 +40,7 @@ it('is taken with any 2xx, however long the answer', async () => {
 it.each<[string, http.RequestListener, string, RegExp]>([
   ['an error', (_request, response) => void response.writeHead(503).end(), 'NoticeRefused', /svc:\d+ answered 503$/],
   ['a redirect', (_request, response) => void response.writeHead(307, { location: '/elsewhere' }).end(), 'NoticeRefused', /answered 307; redirects are not followed/],
+  ['another protocol', (request) => void request.socket.write('HTTP/1.1 101 x\r\nConnection: Upgrade\r\nUpgrade: x\r\n\r\n'), 'RecipientUnreachable', /it answered 101/],
   ['silence', () => undefined, 'RecipientUnreachable', /did not answer within 0.2 s/],
   ['a closed connection', (request) => void request.socket.destroy(), 'RecipientUnreachable', /cannot be reached/],
 ])('is not taken with %s', async (_name, given, code, message) => {

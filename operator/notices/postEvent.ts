@@ -2,7 +2,7 @@
 import dns from 'node:dns';
 import https from 'node:https';
 import type { LookupFunction } from 'node:net';
-import { http } from '../../api/http.js';
+import { http, refuseUpgrade } from '../../api/http.js';
 import { isForbiddenAddress, recipientFault } from '../../api/noticeRecipient.js';
 
 export type PostEvent = (to: string, event: object) => Promise<void>;
@@ -46,6 +46,7 @@ export function post(to: string, event: object, lookup: LookupFunction, withinMs
       if (statusCode >= 200 && statusCode < 300) resolve();
       else reject(new NoticeError('NoticeRefused', `${url.host} answered ${statusCode}${statusCode >= 300 && statusCode < 400 ? '; redirects are not followed' : ''}`));
     });
+    refuseUpgrade(request);
     request.on('error', (error) => {
       const isLate = error.name === 'AbortError' || error.name === 'TimeoutError';
       const why = isLate ? `did not answer within ${withinMs / 1_000} s` : `cannot be reached: ${error.message || (error as NodeJS.ErrnoException).code}`;

@@ -1,4 +1,5 @@
 // Hands on what parties and arbitrators signed themselves: the court has no key and can decide nothing; validators check every transaction.
+import { requestOnce } from '../../chain/client/transport.js';
 import type { SignedTransaction, TransactionType } from '../../chain/types.js';
 import { CourtError } from './courtError.js';
 
@@ -7,15 +8,7 @@ export type Post = (endpoint: string, raw: string) => Promise<{ status: number; 
 
 const WITHIN_MS = 10_000;
 
-export const postToValidator: Post = async (endpoint, raw) => {
-  const response = await fetch(`${endpoint}/v1/transactions`, {
-    method: 'POST',
-    headers: { 'content-type': 'application/json' },
-    body: JSON.stringify({ transactions: [raw] }),
-    signal: AbortSignal.timeout(WITHIN_MS),
-  });
-  return { status: response.status, body: await response.json() };
-};
+export const postToValidator: Post = (endpoint, raw) => requestOnce(endpoint, { method: 'POST', path: '/v1/transactions', body: JSON.stringify({ transactions: [raw] }), timeoutMs: WITHIN_MS });
 
 /** Throws CourtError unless it is a transaction of the type. */
 export function readTransaction<T extends TransactionType>(raw: unknown, type: T): SignedTransaction<T> {

@@ -1,8 +1,9 @@
 // A relay beside real validators: it catches up, serves what a verifying client accepts, leaves who lies or dies, and goes on after a restart.
 import { spawn, type ChildProcess } from 'node:child_process';
+import { readFileSync } from 'node:fs';
 import { createServer, get, type Server } from 'node:http';
 import path from 'node:path';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { createChainClient } from '../../client/chainClient.js';
 import type { ChainClient } from '../../client/types.js';
 import type { NodeStatus } from '../api/context.js';
@@ -107,6 +108,21 @@ it('has routine blocks held back only while nobody follows it', async () => {
     relay = startRelay(set.endpoint(1), set.endpoint(2));
     await until('the relay to follow', async () => !(await status()).syncing);
   }
+});
+
+it('leaves one that sends an old block again and again', async () => {
+  const event = `event: block\ndata: ${JSON.stringify(await set.get(0, '/v1/blocks/1'))}\n\n`;
+  const repeating = createServer((request, response) => {
+    if (!request.url!.startsWith('/v1/events')) return void response.writeHead(404).end('{}');
+    const timer = setInterval(() => response.write(event), 500);
+    response.once('close', () => clearInterval(timer));
+  });
+  await new Promise<void>((resolve) => repeating.listen(0, '127.0.0.1', resolve));
+  onTestFinished(() => void repeating.close().closeAllConnections());
+  await stopRelay();
+  relay = startRelay(`http://127.0.0.1:${(repeating.address() as { port: number }).port}`, set.endpoint(1), set.endpoint(2));
+  await reached((await (await report(direct, 'new')).finalised()).height);
+  expect(readFileSync(path.join(set.directory, 'relay', 'node.log'), 'utf8')).toContain('it has given no block for');
 });
 
 it('follows another when the one that it follows dies, and goes on where it was after a restart', async () => {

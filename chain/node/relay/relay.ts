@@ -1,6 +1,7 @@
 // A relay: follows the chain over the validators' HTTP API, checks and executes every block itself, and serves reads; it has no key, no vote, and promises nothing.
 import type { Server } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { parseAnswer } from '../../../api/parseAnswer.js';
 import { VERSION } from '../../../api/version.js';
 import { generateEd25519 } from '../../../crypto/ed25519.js';
 import { sha256Hex } from '../../../crypto/hash.js';
@@ -11,7 +12,6 @@ import { finalisedBlock, statusAnswer } from '../../client/answers.js';
 import { BlockSources } from '../../client/blockSources.js';
 import { EndpointPool, type Endpoint } from '../../client/endpointPool.js';
 import { followEvents } from '../../client/eventStream.js';
-import { parseAnswer } from '../../client/parseAnswer.js';
 import { DEFAULT_TIMING } from '../../client/timing.js';
 import { TransportError } from '../../client/transport.js';
 import type { FinalisedBlock, Genesis } from '../../types.js';
@@ -231,8 +231,9 @@ export class Relay {
         onBlocks: async (data) => {
           const blocks = data.map((text) => finalisedBlock(parseAnswer(text), 'block'));
           if (blocks.length > 1) this.#verifyTogether(blocks);
+          const before = this.#chain.height;
           for (const block of blocks) await this.#take(block);
-          stale.refresh();
+          if (this.#chain.height > before) stale.refresh();
           this.#askAnewIfChanged();
         },
       });

@@ -93,7 +93,9 @@ export function verifyManifest({ chainId, validatorSet }: Pick<Genesis, 'chainId
 function mustLeadTo({ since, hash, ends = [] }: KnownSet, { header, steps }: SnapshotManifest, sets: ReturnType<typeof followSteps>['sets']): void {
   if (header.height < since) throw bad(`it is older than the validators that sign from block ${since} on`);
   if (validatorsHash(setAt(sets, since).set) !== hash) throw bad(`from block ${since} on it has other validators than the chain that is known here`);
-  if (ends.some((end, index) => steps[index]?.certificate.blockHash !== end)) throw bad('its steps are not those of --validator-changes');
+  // Clients save no step of a change that moved only an address.
+  const changes = steps.filter((step) => step.header.validatorsHash !== step.header.nextValidatorsHash);
+  if (ends.some((end, index) => changes[index]?.certificate.blockHash !== end)) throw bad('its steps are not those of --validator-changes');
 }
 
 /** From which the next block's receipts are appended. Throws NodeError 'BadSnapshot' where the tiles are not those of the header. */

@@ -1,4 +1,4 @@
-// JSON that a validator sent: {} takes thirty times its length in memory, so 16 MiB of nothing else would end a client, each time that it is started again.
+// JSON that a validator or a kubelet sent: {} takes thirty times its length in memory, so 16 MiB of nothing else would end a client, each time that it is started again.
 
 /** Characters; takes no more memory than is always free. */
 const SHORT = 1024 * 1024;
