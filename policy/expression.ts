@@ -2,6 +2,7 @@
 import type { ASTNode } from '@marcbachmann/cel-js';
 import { estimateCost, type CostEstimate, type Counting } from './expressionCost.js';
 import { withOwnFunctions, type Functions } from './expressionFunctions.js';
+import { nestingFault } from './expressionNesting.js';
 import { expressionFault, impossibleValue, membersOf, variablesOf, type ExpressionFault } from './expressionRules.js';
 import { contextOf, environments, type Bounds, type ExpressionInput, type ExpressionUse } from './expressionVariables.js';
 
@@ -62,7 +63,7 @@ function compile(text: string, use: ExpressionUse, functions: Functions): Compil
   if (text.length > MAX_EXPRESSION_LENGTH) return refused(`is longer than ${MAX_EXPRESSION_LENGTH} characters`);
   try {
     const parsed = environments[use].parse(text);
-    const fault = expressionFault(parsed.ast);
+    const fault = expressionFault(parsed.ast) ?? (functions === 'own' ? nestingFault(parsed.ast) : undefined);
     if (fault) return refused(fault.message, fault.position);
     const checked = parsed.check();
     if (!checked.valid) return refused(firstLine(checked.error), positionOf(checked.error));

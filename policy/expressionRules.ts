@@ -9,7 +9,7 @@ export interface ExpressionFault {
   position: number;
 }
 
-const LOOPS: readonly string[] = ['all', 'exists', 'exists_one', 'map', 'filter'];
+export const LOOPS: readonly string[] = ['all', 'exists', 'exists_one', 'map', 'filter'];
 /**
  * Left out on purpose: matches (back-tracking has no cost bound), double (fractions), bind (values that double at each step),
  * and everything on time but the request's milliseconds (time zones differ from machine to machine).
@@ -18,7 +18,7 @@ const FUNCTIONS: readonly string[] = [
   ...LOOPS, 'has', 'size', 'int', 'string', 'bool', 'startsWith', 'endsWith', 'contains', 'indexOf', 'lastIndexOf', 'substring', 'split', 'join', 'lowerAscii', 'upperAscii', 'trim',
 ];
 
-const isNode = (value: unknown): value is ASTNode => typeof value === 'object' && value !== null && 'op' in value && 'args' in value;
+export const isNode = (value: unknown): value is ASTNode => typeof value === 'object' && value !== null && 'op' in value && 'args' in value;
 
 /** The node and all below it, in the order of the text. */
 export function* nodesOf(value: unknown): Generator<ASTNode> {

@@ -1,4 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { compileExpression } from './expression.js';
+import { MAX_EXPRESSION_COST } from './expressionCost.js';
 import { aPolicy, aRule, aTrafficRule, euOnly, nestedInLoops } from './testing/builders.js';
 import { validateBisoPolicy, validateTrafficRule } from './validatePolicy.js';
 
@@ -83,16 +85,25 @@ it('takes the variable of a loop for what that loop runs over, whatever others c
   expect(validateBisoPolicy(aPolicy('p', { rules: [aRule({ requirement: { expression } })] }).spec)).toEqual([]);
 });
 
+it.each([
+  ['lists that grow with each loop', nestedInLoops(24, (values) => `[${values.join()}]`)],
+  ['maps that do', nestedInLoops(12, (values) => `{${values.map((value, index) => `"${index}": ${value}`).join()}}`)],
+])('refuses %s for how deep they are, and would for what they cost', (_name, expression) => {
+  expect(validateBisoPolicy(aPolicy('p', { rules: [aRule({ requirement: { expression } })] }).spec)).toEqual([
+    expect.objectContaining({ path: 'spec.rules[0].requirement.expression', message: expect.stringContaining('more than 4 lists and maps') as string }),
+  ]);
+  const unbounded = compileExpression(expression, 'requirement', 'former');
+  expect(unbounded.ok && unbounded.expression.cost('whole').steps).toBeGreaterThan(MAX_EXPRESSION_COST);
+});
+
 it.each<[name: string, expression: string, says: string]>([
   ['a loop over images for each image', 'true && pod.images.all(a, pod.images.all(b, a != b))', 'more than 200000; let its loops run over shorter lists, or do less in them at character 9'],
   ['a text that is copied for each label', 'pod.labels.all(k, size(pod.images.join(k)) > 3)', 'do less in them at character 1'],
-  ['lists that grow with each loop', nestedInLoops(24, (values) => `[${values.join()}]`), 'steps on the largest request'],
   ['loops over many texts or one long one', ['a', 'b', 'c'].reduce((body, name) => `(pod.privileged ? [pod.images.join("x") + "x"] : pod.images).all(${name}, ${body})`, 'true'), 'steps on the largest request'],
   ['a long text that is looked for in a longer one', '[pod.images.join()].all(a, !(a + a).contains(a + "b"))', 'steps on the largest request'],
   ['a long text that is compared for each label', '[pod.images.join()].all(a, pod.labels.all(k, a <= a))', 'do less in them at character 1'],
   ['letters that are changed in many texts', 'pod.images.all(i, i.lowerAscii() == i.upperAscii())', 'do less in them at character 1'],
   ['more steps than a number can hold', `data.classification${'.split("").join("")'.repeat(10)} == "x"`, 'may take Infinity steps'],
-  ['maps that do', nestedInLoops(12, (values) => `{${values.map((value, index) => `"${index}": ${value}`).join()}}`), 'steps on the largest request'],
 ])('refuses %s for what it costs', (_name, expression, says) => {
   expect(validateBisoPolicy(aPolicy('p', { rules: [aRule({ requirement: { expression } })] }).spec)).toEqual([
     expect.objectContaining({ path: 'spec.rules[0].requirement.expression', message: expect.stringContaining(says) as string }),

@@ -35,9 +35,11 @@ function membersBefore(text: string, position: number): string {
   return members ? `; ${variable} has ${members.join(', ')}` : '';
 }
 
+const functionsOf = (counting: Counting) => (counting === 'whole' ? 'own' : 'former');
+
 function expressionErrors(path: string, text: string | undefined, use: ExpressionUse, counting: Counting): FieldError[] {
   if (text === undefined) return [];
-  const compiled = compileExpression(text, use, counting === 'whole' ? 'own' : 'former');
+  const compiled = compileExpression(text, use, functionsOf(counting));
   const refused = (message: string, position: number | null): FieldError[] => {
     const at = position === null ? '' : ` at character ${position + 1}`;
     const members = counting === 'whole' && position !== null ? membersBefore(text, position) : '';
@@ -55,7 +57,7 @@ function expressionErrors(path: string, text: string | undefined, use: Expressio
 /** Of each rule, in steps; 0 for an expression that is refused by itself. */
 function costsOf({ rules }: BisoPolicySpec, counting: Counting): number[] {
   return rules.map(({ requirement: { expression } }) => {
-    const compiled = expression === undefined ? undefined : compileExpression(expression);
+    const compiled = expression === undefined ? undefined : compileExpression(expression, 'requirement', functionsOf(counting));
     const steps = compiled?.ok ? compiled.expression.cost(counting).steps : 0;
     return steps > MAX_EXPRESSION_COST ? 0 : steps;
   });
