@@ -5,9 +5,16 @@ import type { FieldError } from '../fieldError.js';
 import { specSchemas } from '../generated/schemas.js';
 import type { Kind } from '../labels.js';
 
-const ajv = new Ajv({ allErrors: true, verbose: true, strict: false });
-addFormats.default(ajv, ['date-time', 'uuid']);
-const compiled = new Map<Kind, ValidateFunction>();
+/** Gives the check of a kind, compiled when it is first asked for. */
+function checks(allErrors: boolean): (kind: Kind) => ValidateFunction {
+  let ajv: Ajv | undefined;
+  const compiled = new Map<Kind, ValidateFunction>();
+  return (kind) => {
+    ajv ??= addFormats.default(new Ajv({ allErrors, verbose: true, strict: false }), ['date-time', 'uuid']);
+    return compiled.get(kind) ?? compiled.set(kind, ajv.compile(specSchemas[kind])).get(kind)!;
+  };
+}
+const CHECKS = { all: checks(true), first: checks(false) };
 
 const dotted = (pointer: string) =>
   pointer
@@ -70,10 +77,9 @@ function toFieldError(error: ErrorObject): FieldError {
   };
 }
 
-/** Empty when the spec has the shape that crds/ asks for; its defaults need not be filled in. */
-export function schemaErrors(kind: Kind, object: { spec?: unknown }): FieldError[] {
+/** Empty when the spec has the shape that crds/ asks for; its defaults need not be filled in. Of what a stranger sent, ask for the 'first': each character can be another error. */
+export function schemaErrors(kind: Kind, object: { spec?: unknown }, which: keyof typeof CHECKS = 'all'): FieldError[] {
   if (object.spec === undefined) return [{ path: 'spec', value: undefined, message: MESSAGES.required!, cure: `add the ${kind}'s spec` }];
-  let check = compiled.get(kind);
-  if (!check) compiled.set(kind, (check = ajv.compile(specSchemas[kind])));
+  const check = CHECKS[which](kind);
   return check(object.spec) ? [] : check.errors!.map(toFieldError);
 }

@@ -9,7 +9,7 @@ import { firstDifference } from './firstDifference.js';
 
 export function specShape<K extends Kind>(kind: K): Shape<ResourceByKind[K]['spec']> {
   return (value, path) => {
-    const [fault] = schemaErrors(kind, { spec: value });
+    const [fault] = schemaErrors(kind, { spec: value }, 'first');
     if (fault)
       throw new ShapeError(
         `${path}${fault.path.slice('spec'.length)}`,

@@ -34,6 +34,21 @@ async function start({ limits = MEMPOOL_LIMITS, failAt = Infinity, directory = t
 const ids = (answer: { acknowledgements: { transactionId: string }[] }) => answer.acknowledgements.map(({ transactionId }) => transactionId);
 
 describe('Intake', () => {
+  it('lets others work while it reads a request that is slow to read, and answers all of it in order', async () => {
+    const { intake, stop } = await start();
+    let now = 0;
+    const clock = vi.spyOn(performance, 'now').mockImplementation(() => (now += 30));
+    const junk = Array.from({ length: 10 }, (_, i) => `junk ${i}`);
+    let turns = 0;
+    let isOver = false;
+    const answer = intake.submit(junk).finally(() => (isOver = true));
+    for (; !isOver; turns++) await othersDone();
+    clock.mockRestore();
+    expect(turns).toBeGreaterThan(3);
+    expect((await answer).refusals.map(({ transactionId }) => transactionId)).toEqual(junk.map((raw) => sha256Hex(raw)));
+    await stop();
+  });
+
   it('acknowledges with a signature over chain and id, again for the same transaction, and still when it is in a block', async () => {
     const { chain, pool, intake, accepted, stop } = await start();
     const raw = testReport(network, 'a');

@@ -25,6 +25,9 @@ const MAX_UNREAD = 16 * 1024 * 1024;
 const ENTRY_CHARACTERS = 128;
 const spaceOf = (transactions: readonly string[]): number => transactions.reduce((sum, { length }) => sum + length + ENTRY_CHARACTERS, 0);
 
+/** Of reading one request. Megabytes of nested lists take seconds, which votes must not wait for. */
+const LONGEST_PIECE_MS = 5 * TURN_MS;
+
 /** What one validator sent. */
 interface Unread {
   transactions: string[];
@@ -34,6 +37,8 @@ interface Unread {
 export class Intake {
   readonly #unread = new Map<number, Unread>();
   #reading: Promise<void> | undefined;
+  /** Requests that are slow to read go on one at a time, each in a turn of the event loop. */
+  #slow = Promise.resolve(0);
 
   constructor(
     private readonly chain: ChainState,
@@ -49,7 +54,16 @@ export class Intake {
   async submit(transactions: string[]): Promise<{ acknowledgements: Acknowledgement[]; refusals: Refusal[] }> {
     // One signature is checked sooner than another thread is woken up for it.
     const alone = transactions.length === 1;
-    const answers = await Promise.all(transactions.map((raw) => this.#submitOne(raw, alone)));
+    const answering: Promise<string | Refusal>[] = [];
+    let began = performance.now();
+    for (const raw of transactions) {
+      if (performance.now() - began > LONGEST_PIECE_MS) began = await (this.#slow = this.#slow.then(() => othersDone()).then(() => performance.now()));
+      const answer = this.#submitOne(raw, alone);
+      // It may fail before it is waited for.
+      answer.catch(() => undefined);
+      answering.push(answer);
+    }
+    const answers = await Promise.all(answering);
     const index = this.signer.index();
     const taken = answers.filter((answer) => typeof answer === 'string');
     const refusals = answers.filter((answer) => typeof answer !== 'string');
@@ -113,7 +127,7 @@ export class Intake {
   async #submitOne(raw: string, alone: boolean): Promise<string | Refusal> {
     if (this.signer.index() === null) return notAValidator(idOf(raw));
     const read = alone ? this.chain.reader.read(raw) : await this.chain.reader.readAsync(raw);
-    if (read instanceof LedgerError) return refusal(idOf(raw), read);
+    if (read instanceof LedgerError) return refusal(read.code === 'BadSignature' ? idOfText(raw) : sha256Hex(raw), read);
     if (this.chain.isKnown(read.id)) return read.id;
     const waiting = this.pool.get(read.id) ?? this.#take(read);
     if (!('durable' in waiting)) return waiting;
@@ -177,7 +191,7 @@ function refusal(id: string, { code, message, field }: LedgerError): Refusal {
   return { transactionId: id, code, message, ...(field === undefined ? {} : { field }) };
 }
 
-/** Of a transaction that is at fault: its id where it has one, else the hash of what was sent. */
+/** Its id where it has one, else the hash of what was sent. */
 function idOf(raw: string): string {
   return parseTransaction(raw) instanceof LedgerError ? sha256Hex(raw) : idOfText(raw);
 }

@@ -40,6 +40,8 @@ const GRACE_BLOCKS = 2;
 
 export class Withholding {
   readonly #kept = new Map<string, Kept>();
+  /** Kept until the next block: a new one goes over all that were deleted, and an old one holds on to the map's former tables. */
+  #oldest: MapIterator<string> | undefined;
 
   /** `isWaiting`: it can still be executed and is in no block. */
   constructor(private readonly isWaiting: (id: string) => boolean) {}
@@ -49,11 +51,12 @@ export class Withholding {
     const kept = this.#kept.get(id) ?? { since: height, acknowledgedBy: new Map() };
     if (!kept.acknowledgedBy.has(address)) kept.acknowledgedBy.set(address, { from: Math.max(height, theirs), withheld: false });
     this.#kept.set(id, kept);
-    if (this.#kept.size > MAX_KEPT) this.#kept.delete(this.#kept.keys().next().value!);
+    if (this.#kept.size > MAX_KEPT) this.#kept.delete((this.#oldest ??= this.#kept.keys()).next().value!);
   }
 
   /** Returns the transactions that the proposer left out, each told once. */
   blockFinal({ height, proposer, transactionIds, hadRoom }: FinalBlock): string[] {
+    this.#oldest = undefined;
     for (const id of transactionIds) this.#kept.delete(id);
     const left: string[] = [];
     for (const [id, { since, acknowledgedBy }] of this.#kept) {

@@ -67,7 +67,8 @@ export interface OpenedNote {
 export function openNote(note: string, verifiers: NoteVerifier[]): OpenedNote {
   const { text, lines } = splitNote(note);
   const signatures = new Map<NoteVerifier, { verifier: NoteVerifier; time?: number }>();
-  for (const { name, id, signature } of lines) {
+  // One that is repeated is verified once.
+  for (const { name, id, signature } of new Map(lines.map((line) => [`${line.name} ${toHex(line.id)}${toHex(line.signature)}`, line])).values()) {
     const verifier = verifiers.find((known) => known.name === name && equalBytes(keyId(known), id));
     if (verifier === undefined) continue;
     const opened = verifyLine(text, verifier, signature);
