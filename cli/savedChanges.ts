@@ -1,6 +1,6 @@
 // The file of `kubectl enc validator-changes --save`, read and checked against the genesis (ADR 27).
 import { chainIdShape } from '../receipts/chainShapes.js';
-import { followSteps, MAX_SET_STEPS, setStepShape } from '../receipts/setSteps.js';
+import { followSteps, MAX_SET_STEPS, setStepShape, tookAll } from '../receipts/setSteps.js';
 import { array, faultOf, literal, object } from '../receipts/shape.js';
 import type { SetStep } from '../receipts/types.js';
 import type { Trust } from '../receipts/verify/trust.js';
@@ -22,6 +22,6 @@ export function readSavedChanges(flag: string, file: string | undefined, { chain
   if (malformed !== undefined) throw new CliError(`${flag} ${file}: ${malformed}; save it with kubectl enc validator-changes --save FILE`);
   const saved = value as SavedChanges;
   const { sets, fault } = followSteps(chainId, validatorSet, saved.changes);
-  if (saved.chainId === chainId && sets.length > saved.changes.length) return saved.changes;
+  if (saved.chainId === chainId && tookAll(sets, saved.changes)) return saved.changes;
   throw new CliError(`${flag} ${file}: ${fault ?? `these are not the changes of chain "${chainId}" from its genesis on`}; is the genesis of the same chain?`);
 }

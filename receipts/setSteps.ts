@@ -42,3 +42,6 @@ export function followSteps(chainId: string, trusted: ValidatorSet, steps: reado
   }
   return { sets };
 }
+
+/** Whether `followSteps` passed none of them over: those are not checked. */
+export const tookAll = (sets: readonly unknown[], steps: readonly SetStep[]): boolean => sets.length > steps.length;

@@ -35,7 +35,8 @@ export class KnownSets {
   atStart(): KnownSets {
     const copy = new KnownSets(this.chainId, this.#sets[0]!.set);
     copy.#sets.push(...this.#sets.slice(1, this.#trusted + 1));
-    copy.#trusted = copy.steps.push(...this.steps.slice(0, this.#trusted));
+    copy.steps.push(...this.steps.slice(0, this.#trusted));
+    copy.#trusted = this.#trusted;
     return copy;
   }
 

@@ -1,6 +1,6 @@
 // Fetches receipts and verifies each against the known validators before it is returned.
 import { Gate } from '../../api/gate.js';
-import { followSteps } from '../../receipts/setSteps.js';
+import { followSteps, tookAll } from '../../receipts/setSteps.js';
 import type { ReceiptBundle } from '../../receipts/types.js';
 import { verifyReceipt, type VerifiedReceipt } from '../../receipts/verify/verifyReceipt.js';
 import type { Genesis } from '../types.js';
@@ -87,7 +87,7 @@ export class ReceiptReader {
     this.sets.of(bundle.header);
     // It may be saved, and a step that is passed over here would count for who trusts more of them.
     const { steps = [] } = bundle;
-    if (followSteps(this.genesis.chainId, this.genesis.validatorSet, steps).sets.length <= steps.length) throw unverified('the receipt has steps that do not lead on from the genesis');
+    if (!tookAll(followSteps(this.genesis.chainId, this.genesis.validatorSet, steps).sets, steps)) throw unverified('the receipt has steps that do not lead on from the genesis');
     return { bundle, verified };
   }
 }

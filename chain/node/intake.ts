@@ -38,7 +38,7 @@ export class Intake {
   readonly #unread = new Map<number, Unread>();
   #reading: Promise<void> | undefined;
   /** Requests that are slow to read go on one at a time, each in a turn of the event loop. */
-  #slow = Promise.resolve(0);
+  #slow = Promise.resolve();
 
   constructor(
     private readonly chain: ChainState,
@@ -57,7 +57,10 @@ export class Intake {
     const answering: Promise<string | Refusal>[] = [];
     let began = performance.now();
     for (const raw of transactions) {
-      if (performance.now() - began > LONGEST_PIECE_MS) began = await (this.#slow = this.#slow.then(() => othersDone()).then(() => performance.now()));
+      if (performance.now() - began > LONGEST_PIECE_MS) {
+        await (this.#slow = this.#slow.then(() => othersDone()));
+        began = performance.now();
+      }
       const answer = this.#submitOne(raw, alone);
       // It may fail before it is waited for.
       answer.catch(() => undefined);

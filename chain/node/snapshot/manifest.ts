@@ -7,7 +7,7 @@ import { blockHeaderShape, certificateShape } from '../../../receipts/chainShape
 import { LogError, ReceiptLog } from '../../../receipts/log/receiptLog.js';
 import type { MerkleFrontier } from '../../../receipts/merkle/merkleFrontier.js';
 import { HASH_BYTES } from '../../../receipts/merkle/treeHash.js';
-import { followSteps, MAX_SET_STEPS, setStepShape } from '../../../receipts/setSteps.js';
+import { followSteps, MAX_SET_STEPS, setStepShape, tookAll } from '../../../receipts/setSteps.js';
 import { array, hex, integer, literal, object, ShapeError, text, type Shape } from '../../../receipts/shape.js';
 import type { BlockHeader, Certificate, SetStep } from '../../../receipts/types.js';
 import { validatorsHash } from '../../../receipts/validatorSet.js';
@@ -79,8 +79,8 @@ export function verifyManifest({ chainId, validatorSet }: Pick<Genesis, 'chainId
   const { header, certificate, steps, depth, parts } = manifest;
   const { sets, fault } = followSteps(chainId, validatorSet, steps);
   if (fault !== undefined) throw bad(fault);
-  // Their headers are stored and shown to clients, and one that was passed over is not checked.
-  if (sets.length <= steps.length || steps.some((step) => step.header.height > header.height)) throw bad('it has steps that do not lead to its validators');
+  // Their headers are stored and shown to clients.
+  if (!tookAll(sets, steps) || steps.some((step) => step.header.height > header.height)) throw bad('it has steps that do not lead to its validators');
   if (known) mustLeadTo(known, manifest, sets);
   const verdict = verifyCertificate(chainId, setAt(sets, header.height).set, header, certificate);
   if (!verdict.ok) throw bad(verdict.message);
