@@ -135,6 +135,14 @@ describe('put', () => {
     expect(new TestChain(testGenesis({ protocol: 2 })).run('operator', 'policy.put', payload)).toMatchObject({ outcome: 'refused', code: 'InvalidSpec', reason: expect.stringContaining(path) as string });
   });
 
+  it('refuses, since protocol version 2, anybody’s proposal whose expression has types that fill the memory', () => {
+    const expression = `[1]${'.map(x,{{x:x}:{x:x}})'.repeat(14)}.size()>0`;
+    const spec = { ...policyPut().spec, rules: [{ ...policyPut().spec.rules[0]!, requirement: { expression } }] };
+    const content = { kind: 'PolicyChange' as const, changes: [{ do: 'putPolicy' as const, name: POLICY, spec }] };
+    const result = new TestChain(testGenesis({ protocol: 2 })).run('bank', 'proposal.submit', { title: 't', reason: '', content });
+    expect(result).toMatchObject({ outcome: 'refused', reason: expect.stringContaining('computes a key of a map') as string });
+  });
+
   it('bounds, since protocol version 2, what all policies may cost together', () => {
     const [rule] = policyPut().spec.rules;
     const spec = (rules: number) => ({ ...policyPut().spec, rules: Array.from({ length: rules }, (_, i) => ({ ...rule!, name: `r${i}`, requirement: { expression: 'pod.containers.all(c, pod.labels.all(k, k in ["a", "b"] == false))' } })) });
