@@ -37,7 +37,7 @@ spec:
             runbook_url: {{ $runbooks }}/chain-halted.md
         - alert: ValidatorMissing
           {{- /* Of two here, one can tell of the other. One in a crash loop is back for a moment every five minutes. */}}
-          expr: {{ printf "count by (validator) (bpci_validator_missing == 1 or (bpci_validator_missing and avg_over_time(bpci_validator_missing[30m]) > 0.5)) > %d" (ternary 1 0 (ge (int .Values.validators.replicas) 3)) | quote }}
+          expr: {{ printf "count by (validator) (bpci_validator_missing == 1) > %[1]d or count by (validator) (bpci_validator_missing and avg_over_time(bpci_validator_missing[30m]) > 0.5) > %[1]d" (ternary 1 0 (ge (int .Values.validators.replicas) 3)) | quote }}
           # An upgrade takes each away for a minute or two.
           for: 5m
           labels: { severity: warning }
