@@ -51,6 +51,16 @@ describe('Withholding', () => {
     expect(block(10, 'v1')).toEqual([]);
   });
 
+  it('keeps what others announced before and during a flood, and takes more of who flooded when that is forgotten', () => {
+    const { watch, block } = start(['a', 'b', 'c']);
+    watch.acknowledged('a', 'v1', 1);
+    for (let i = 0; i < 60_000; i++) watch.acknowledged(`made up ${i}`, 'v2', 1);
+    watch.acknowledged('b', 'v1', 1);
+    expect(block(9, 'v1')).toEqual(['a', 'b']);
+    watch.acknowledged('c', 'v2', 9);
+    expect(block(12, 'v2')).toEqual(['c']);
+  });
+
   it('is bounded', () => {
     const watch = new Withholding(() => true);
     for (let i = 0; i < 50_100; i++) watch.acknowledged(`t${i}`, 'v1', 1);

@@ -20,12 +20,15 @@ export interface FinalBlock {
   hadRoom: boolean;
 }
 
-/** The oldest are forgotten first. */
+/** Beyond these, only a validator that was the first to name few can add one: one that names made-up ones pushes out nobody's. */
 const MAX_KEPT = 50_000;
+const FEW = 500;
 const SHOWN = 20;
 
 interface Kept {
   since: number;
+  /** Address of who named it first. */
+  first: string;
   acknowledgedBy: Map<string, { from: number; withheld: boolean }>;
 }
 
@@ -40,29 +43,42 @@ const GRACE_BLOCKS = 2;
 
 export class Withholding {
   readonly #kept = new Map<string, Kept>();
-  /** Kept until the next block: a new one goes over all that were deleted, and an old one holds on to the map's former tables. */
-  #oldest: MapIterator<string> | undefined;
+  /** By address: how many of those kept it named first. */
+  readonly #named = new Map<string, number>();
 
   /** `isWaiting`: it can still be executed and is in no block. */
   constructor(private readonly isWaiting: (id: string) => boolean) {}
 
   /** The validator at that address says that it has it, while `height` is the head here and `theirs` there: the blocks between were made before. */
   acknowledged(id: string, address: string, height: number, theirs = height): void {
-    const kept = this.#kept.get(id) ?? { since: height, acknowledgedBy: new Map() };
-    if (!kept.acknowledgedBy.has(address)) kept.acknowledgedBy.set(address, { from: Math.max(height, theirs), withheld: false });
+    const kept = this.#kept.get(id) ?? this.#keep(id, address, height);
+    if (kept && !kept.acknowledgedBy.has(address)) kept.acknowledgedBy.set(address, { from: Math.max(height, theirs), withheld: false });
+  }
+
+  #keep(id: string, first: string, since: number): Kept | undefined {
+    const named = this.#named.get(first) ?? 0;
+    if (this.#kept.size >= MAX_KEPT && named >= FEW) return undefined;
+    const kept: Kept = { since, first, acknowledgedBy: new Map() };
+    this.#named.set(first, named + 1);
     this.#kept.set(id, kept);
-    if (this.#kept.size > MAX_KEPT) this.#kept.delete((this.#oldest ??= this.#kept.keys()).next().value!);
+    return kept;
+  }
+
+  #forget(id: string): void {
+    const kept = this.#kept.get(id);
+    if (!kept) return;
+    this.#kept.delete(id);
+    this.#named.set(kept.first, this.#named.get(kept.first)! - 1);
   }
 
   /** Returns the transactions that the proposer left out, each told once. */
   blockFinal({ height, proposer, transactionIds, hadRoom }: FinalBlock): string[] {
-    this.#oldest = undefined;
-    for (const id of transactionIds) this.#kept.delete(id);
+    for (const id of transactionIds) this.#forget(id);
     const left: string[] = [];
     for (const [id, { since, acknowledgedBy }] of this.#kept) {
       if (since + GRACE_BLOCKS >= height) break;
       if (!this.isWaiting(id)) {
-        this.#kept.delete(id);
+        this.#forget(id);
         continue;
       }
       const told = acknowledgedBy.get(proposer);
