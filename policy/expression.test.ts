@@ -79,6 +79,13 @@ describe('compileExpression', () => {
     expect(before.ok && before.expression.holds(input)).toBe(former);
   });
 
+  it.each(['pod.labels', 'pod.nodeSelector', 'namespaceObject.labels'])('goes through %s in the order that validators see, however it was sent', (map) => {
+    const labels = { b: '', 10: '', a: '', 9: '' };
+    const input = asked({ pod: { labels, nodeSelector: labels } });
+    const compiled = compileExpression(`${map}.map(k, k).join(" ") == "9 10 a b"`);
+    expect(compiled.ok && compiled.expression.holds({ ...input, facts: { ...input.facts, namespace: { name: 'n', labels } } })).toBe(true);
+  });
+
   it('compiles a text once', () => expect(compileExpression('pod.privileged')).toBe(compileExpression('pod.privileged')));
 
   it.each([

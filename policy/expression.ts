@@ -4,6 +4,7 @@ import { estimateCost, type CostEstimate, type Counting } from './expressionCost
 import { withOwnFunctions, type Functions } from './expressionFunctions.js';
 import { nestingFault } from './expressionNesting.js';
 import { expressionFault, impossibleValue, membersOf, variablesOf, type ExpressionFault } from './expressionRules.js';
+import { firstLine, frugalRun, type Run } from './expressionRun.js';
 import { contextOf, environments, type Bounds, type ExpressionInput, type ExpressionUse } from './expressionVariables.js';
 
 export interface CompiledExpression {
@@ -34,23 +35,6 @@ function refused(message: string, position: number | null = null): Compilation {
   return { ok: false, message, position };
 }
 
-export const firstLine = (error: unknown): string => (error instanceof Error ? error.message : String(error)).split('\n')[0]!;
-/** Characters of a fault. */
-const MAX_FAULT = 256;
-const HALF_CHARACTER = /\p{Surrogate}/gu;
-
-type Run = (context: Record<string, unknown>) => unknown;
-/** What the library says of a fault quotes texts that the expression made: of any length, and cut within a character, which no state can hold. */
-function sayingLittle(run: Run): Run {
-  return (context) => {
-    try {
-      return run(context);
-    } catch (cause) {
-      throw new Error(firstLine(cause).slice(0, MAX_FAULT).replaceAll(HALF_CHARACTER, '\u{fffd}'), { cause });
-    }
-  };
-}
-
 const positionOf = (error: unknown) => (error as { range?: { start?: number } } | undefined)?.range?.start ?? null;
 
 function nodeNeed(tree: ASTNode): CompiledExpression['needsNode'] {
@@ -69,24 +53,24 @@ function compile(text: string, use: ExpressionUse, functions: Functions): Compil
     if (!checked.valid) return refused(firstLine(checked.error), positionOf(checked.error));
     if (String(checked.type) !== 'bool') return refused(`gives ${String(checked.type)}, not bool`, 0);
     const constant = variablesOf(parsed.ast).size === 0;
-    const run: Run = functions === 'former' ? parsed : sayingLittle(withOwnFunctions(environments[use].parse(text)));
+    const run: Run = functions === 'former' ? parsed : frugalRun(withOwnFunctions(environments[use].parse(text)));
     return { ok: true, expression: { text, needsNode: nodeNeed(parsed.ast), needsPod: [...membersOf(parsed.ast, 'pod')].some((member) => member !== 'labels'), constant, mistake: impossibleValue(parsed.ast), whenFalse: constant && functions === 'own' ? 'it forbids everything that it matches' : `${text} does not hold`, cost: (counting, bounds) => estimateCost(parsed.ast, counting, bounds), holds: (input) => run(contextOf(input)) === true } };
   } catch (error) {
     return refused(firstLine(error), positionOf(error));
   }
 }
 
-/** Every version of a policy set has mostly the expressions of the one before. */
+/** Every version of a policy set has mostly the expressions of the one before. Only policy sets keep them alive: anybody can propose others, and each can take megabytes. */
 const MAX_REMEMBERED = 4_096;
-const remembered = new Map<string, Compilation>();
+const remembered = new Map<string, WeakRef<Compilation>>();
 
-/** `position` is the offset in the text at which it goes wrong. Compiled once for each text. */
+/** `position` is the offset in the text at which it goes wrong. Compiled once for each text that is in use. */
 export function compileExpression(text: string, use: ExpressionUse = 'requirement', functions: Functions = 'own'): Compilation {
   const key = `${use} ${functions} ${text}`;
-  const known = remembered.get(key);
+  const known = remembered.get(key)?.deref();
   if (known) return known;
   if (remembered.size >= MAX_REMEMBERED) remembered.delete(remembered.keys().next().value!);
   const compilation = compile(text, use, functions);
-  remembered.set(key, compilation);
+  remembered.set(key, new WeakRef(compilation));
   return compilation;
 }

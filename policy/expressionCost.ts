@@ -18,6 +18,7 @@ interface Estimated {
 }
 type Scope = Readonly<Record<string, Bound>>;
 
+const NONE: Bound = { length: 0 };
 const ONE: Bound = { length: 1 };
 /** Characters that one step compares or copies. */
 const TEXT_PER_STEP = 16;
@@ -31,7 +32,7 @@ const SEARCHES: readonly string[] = ['contains', 'indexOf', 'lastIndexOf'];
 const CHANGES_LETTERS: readonly string[] = ['lowerAscii', 'upperAscii'];
 const LONGEST_NUMBER = 20;
 
-/** How lists within lists are counted: whole, or as the ledger did before protocol version 2, to the second alone. What it took in or refused then stays so. */
+/** How sizes are counted: whole, or as the ledger did before protocol version 2, which missed some, as those of lists within lists within lists. What it took in or refused then stays so. */
 export type Counting = 'whole' | 'former';
 
 interface Measure {
@@ -41,6 +42,13 @@ interface Measure {
   larger(a: Bound, b: Bound): Bound;
   /** Telling which of two comes first. */
   order(a: Bound, b: Bound): number;
+  written(value: unknown): Bound;
+  /** `of.name`. */
+  member(of: Bound, name: string): Bound;
+  /** `of[key]`. */
+  indexed(of: Bound, key: ASTNode): Bound;
+  /** What a loop runs over: the items of a list, the keys of a map. */
+  range(of: Bound): Bound;
 }
 /** Lists of lists double with each level that holds the one below twice. */
 const whole: Measure = {
@@ -53,15 +61,24 @@ const whole: Measure = {
   // One can have more items and the other longer ones.
   larger(a, b) {
     const item = a.item && b.item ? whole.larger(a.item, b.item) : (a.item ?? b.item);
-    return { length: Math.max(a.length, b.length), ...(item ? { item } : {}), ...(a.fields || b.fields ? { fields: { ...a.fields, ...b.fields } } : {}) };
+    const key = (a.key ?? b.key) && whole.larger(a.key ?? a.item ?? ONE, b.key ?? b.item ?? ONE);
+    return { length: Math.max(a.length, b.length), ...(item ? { item } : {}), ...(key ? { key } : {}), ...(a.fields || b.fields ? { fields: { ...a.fields, ...b.fields } } : {}) };
   },
   order: (a, b) => Math.min(whole.scan(a), whole.scan(b)),
+  written: (value) => ({ length: typeof value === 'string' || value instanceof Uint8Array ? value.length : 1 }),
+  member: ({ fields, item }, name) => whole.larger(fields?.[name] ?? NONE, item ?? (fields?.[name] ? NONE : ONE)),
+  indexed: (of, key) => (key.op === 'value' ? whole.member(of, String(key.args)) : Object.values(of.fields ?? {}).reduce(whole.larger, of.item ?? ONE)),
+  range: ({ length, item, key }) => ({ length, item: key ?? item ?? ONE }),
 };
 const former: Measure = {
   extent: ({ length, item }) => length * (item ? Math.max(1, item.length) : 1),
   scan: (bound) => (bound.item ? bound.length : 0) + Math.ceil(former.extent(bound) / TEXT_PER_STEP),
   larger: (a, b) => (a.length * (a.item?.length ?? 1) >= b.length * (b.item?.length ?? 1) ? a : b),
   order: () => 0,
+  written: (value) => ({ length: typeof value === 'string' ? value.length : 1 }),
+  member: ({ fields, item }, name) => (name === 'kind' ? undefined : fields?.[name]) ?? item ?? ONE,
+  indexed: ({ item }) => item ?? ONE,
+  range: (of) => of,
 };
 
 class Estimator {
@@ -75,7 +92,7 @@ class Estimator {
   of(node: ASTNode, scope: Scope): Estimated {
     switch (node.op) {
       case 'value':
-        return { steps: 1, bound: { length: typeof node.args === 'string' ? node.args.length : 1 } };
+        return { steps: 1, bound: this.measure.written(node.args) };
       case 'id':
         return { steps: 1, bound: scope[node.args] ?? this.bounds[node.args] ?? ONE };
       case '.':
@@ -106,7 +123,7 @@ class Estimator {
 
   #member(of: ASTNode, name: string, scope: Scope): Estimated {
     const { steps, bound } = this.of(of, scope);
-    return { steps: steps + 1, bound: bound.fields?.[name] ?? bound.item ?? ONE };
+    return { steps: steps + 1, bound: this.measure.member(bound, name) };
   }
 
   #list(items: readonly ASTNode[], scope: Scope): Estimated {
@@ -133,7 +150,7 @@ class Estimator {
         return { steps: steps + scan(a.bound) + scan(b.bound), bound: { length: a.bound.length + b.bound.length, ...(a.bound.item ? { item: larger(a.bound.item, b.bound.item ?? ONE) } : {}) } };
       case '[]':
       case '[?]':
-        return { steps, bound: a.bound.item ?? ONE };
+        return { steps, bound: this.measure.indexed(a.bound, right) };
       case 'in':
         return { steps: steps + (b.bound.keyed ? 1 : scan(b.bound)), bound: ONE };
       case '==':
@@ -177,13 +194,14 @@ class Estimator {
   #loop(name: string, receiver: ASTNode, given: readonly ASTNode[], scope: Scope, position: number): Estimated {
     const over = this.of(receiver, scope);
     const variable = given[0]?.op === 'id' ? given[0].args : '';
-    const inner: Scope = { ...scope, [variable]: over.bound.item ?? ONE };
+    const range = this.measure.range(over.bound);
+    const inner: Scope = { ...scope, [variable]: range.item ?? ONE };
     const bodies = given.slice(1).map((body) => this.of(body, inner));
     const each = 1 + bodies.reduce((sum, { steps }) => sum + steps, 0);
     const steps = over.steps + over.bound.length * each;
     if (!this.dearest || steps > this.dearest.steps) this.dearest = { steps, position };
     if (name === 'map') return { steps, bound: { length: over.bound.length, item: bodies.at(-1)?.bound ?? ONE } };
-    return { steps, bound: name === 'filter' ? over.bound : ONE };
+    return { steps, bound: name === 'filter' ? range : ONE };
   }
 }
 

@@ -105,13 +105,15 @@ export const VARIABLES: Readonly<Record<ExpressionUse, string>> = {
 export interface Bound {
   length: number;
   item?: Bound;
+  /** Of a map whose keys can be longer than its values. */
+  key?: Bound;
   fields?: Readonly<Record<string, Bound>>;
   /** A map that the expression writes down: looking for a key does not read it. */
   keyed?: true;
 }
 const textOf = (length: number): Bound => ({ length });
 const listOf = (length: number, item: Bound): Bound => ({ length, item });
-const labels = listOf(256, textOf(63));
+const labels: Bound = { ...listOf(256, textOf(63)), key: textOf(317) };
 const names = (length: number, each: number) => listOf(length, textOf(each));
 
 /** By variable. */
@@ -126,7 +128,7 @@ export const BOUNDS: Bounds = {
       containers: listOf(64, {
         length: 1,
         fields: {
-          name: textOf(253), image: textOf(512), capabilitiesAdded: names(48, 32), capabilitiesDropped: names(48, 32), hostPorts: names(64, 1),
+          name: textOf(253), image: textOf(512), kind: textOf(9), capabilitiesAdded: names(48, 32), capabilitiesDropped: names(48, 32), hostPorts: names(64, 1),
           probeHosts: names(16, 253), seccompProfile: textOf(128), appArmorProfile: textOf(128), procMount: textOf(128), seLinuxType: textOf(128),
           seLinuxUser: textOf(128), seLinuxRole: textOf(128),
         },
@@ -157,11 +159,16 @@ export function nodeRegionOf({ node, facts: { pod } }: Pick<ExpressionInput, 'no
   return node?.region ?? (pod?.pinnedRegions?.length === 1 ? pod.pinnedRegions[0] : undefined);
 }
 
+/** In the order in which validators read them from a transaction, for loops follow it: who judges otherwise than they do loses stake. */
+const inOrder = (map: Readonly<Record<string, string>>) => Object.fromEntries(Object.entries(map).sort(([a], [b]) => (a < b ? -1 : 1)));
+
 /** A record without containers has none to read, so that a rule which asks for them cannot be evaluated rather than be met. */
 function podContext(pod: PodFacts): Record<string, unknown> {
   const { containers, ...rest } = pod;
   return {
     ...rest,
+    labels: inOrder(pod.labels),
+    nodeSelector: inOrder(pod.nodeSelector),
     ...(containers ? { containers: containers.map((container) => new Container(container)) } : {}),
     volumeTypes: pod.volumeTypes ?? [],
     sysctls: pod.sysctls ?? [],
@@ -187,7 +194,7 @@ export function contextOf(input: ExpressionInput): Record<string, unknown> {
   const context = {
     pod: podContext(facts.pod ?? NO_POD),
     data: facts.data ?? NO_DATA,
-    namespaceObject: facts.namespace,
+    namespaceObject: { ...facts.namespace, labels: inOrder(facts.namespace.labels) },
     request: { operation: facts.operation, user: facts.user, time: BigInt(facts.time) },
     agreements: agreements.map((agreement) => new Agreement(agreement)),
     node: { name: node?.name ?? '', region: nodeRegionOf(input) ?? '', zone: node?.zone ?? '', labels: node?.labels ?? {}, operator: node?.operator ?? '' },

@@ -4,8 +4,9 @@ import type { FieldError } from '../api/fieldError.js';
 import type { BisoPolicySpec, BisoRule, TrafficRuleSpec } from '../api/index.js';
 import { selectorErrors } from '../api/validate/labelSyntax.js';
 import { contradictingRules, disjoint, disjointRegions, foreignRegions, impossibleSelector } from './contradictions.js';
-import { compileExpression, firstLine, type CompiledExpression } from './expression.js';
+import { compileExpression, type CompiledExpression } from './expression.js';
 import { MAX_EXPRESSION_COST, MAX_POLICY_COST, type Counting } from './expressionCost.js';
+import { firstLine } from './expressionRun.js';
 import { MEMBERS, VARIABLES, type ExpressionInput, type ExpressionUse } from './expressionVariables.js';
 
 const NO_REQUEST: ExpressionInput = {
@@ -16,9 +17,13 @@ const NO_REQUEST: ExpressionInput = {
   node: null, agreements: [], flow: null,
 };
 
+/** Steps. It is evaluated to see what it gives, also for who only proposes it. */
+const MAX_CONSTANT_COST = 500;
+
 /** An expression that reads nothing of the request and always gives `useless` is a mistake: it demands nothing, or never matches. */
-function constantError(path: string, { text, constant, holds }: CompiledExpression, useless: boolean): FieldError[] {
+function constantError(path: string, { text, constant, holds, cost }: CompiledExpression, useless: boolean, counting: Counting): FieldError[] {
   if (!constant) return [];
+  if (counting === 'whole' && cost(counting).steps > MAX_CONSTANT_COST) return [{ path, value: text, message: 'reads nothing of the request', cure: 'let it depend on the request, or write true or false' }];
   let value: boolean;
   try {
     value = holds(NO_REQUEST);
@@ -51,7 +56,7 @@ function expressionErrors(path: string, text: string | undefined, use: Expressio
   const { steps, position } = compiled.expression.cost(counting);
   if (steps > MAX_EXPRESSION_COST)
     return refused(`may take ${steps} steps on the largest request, more than ${MAX_EXPRESSION_COST}; let its loops run over shorter lists, or do less in them`, position);
-  return constantError(path, compiled.expression, use === 'requirement');
+  return constantError(path, compiled.expression, use === 'requirement', counting);
 }
 
 /** Of each rule, in steps; 0 for an expression that is refused by itself. */

@@ -137,7 +137,7 @@ describe('commit seals', () => {
 });
 
 describe('verifySeals', () => {
-  const verdictOn = (changes: Partial<Certificate>) => verifySeals('enc-test', [{ set: four.set, certificate: { ...certificate, ...changes } }])[0];
+  const verdictOn = (changes: Partial<Certificate>) => [...verifySeals('enc-test', [{ set: four.set, certificate: { ...certificate, ...changes } }])][0];
 
   it('needs no header', () => expect(verdictOn({})).toEqual({ ok: true, signers: [0, 2, 3] }));
 

@@ -60,26 +60,26 @@ export function verifyCertificate(chainId: string, set: ValidatorSet, header: Bl
 
 /** A verdict for each; the signatures are checked together, which takes half the time of one after the other. */
 export function verifyCertificates(chainId: string, certified: readonly Certified[]): CertificateVerdict[] {
-  return verifySignatures(chainId, certified.map((one) => ({ ...one, verdict: checkHeader(chainId, one) ?? checkSigners(one) })));
+  return [...verifySeals(chainId, certified)];
 }
 
-/** As verifyCertificates; one without its header only shows that these validators made the block of that hash final at that height. `set`: that of the height. */
-export function verifySeals(chainId: string, sealed: readonly Sealed[]): CertificateVerdict[] {
+/**
+ * As verifyCertificates; one without its header only shows that these validators made the block of that hash final at that height. `set`: that of the height.
+ * If any signature is bad, each is checked by itself when its verdict is asked for.
+ */
+export function* verifySeals(chainId: string, sealed: readonly Sealed[]): Generator<CertificateVerdict> {
   const check = ({ set, header, certificate }: Sealed) => (header === undefined ? undefined : checkHeader(chainId, { set, header, certificate }));
-  return verifySignatures(chainId, sealed.map((one) => ({ ...one, verdict: check(one) ?? checkSigners(one) })));
-}
-
-function verifySignatures(chainId: string, bound: readonly (Sealed & { verdict: CertificateVerdict })[]): CertificateVerdict[] {
+  const bound = sealed.map((one) => ({ ...one, verdict: check(one) ?? checkSigners(one) }));
   const signatures = bound.map(({ set, certificate, verdict }) => (verdict.ok ? signatureOf(chainId, set, certificate, verdict.signers) : undefined));
   const allGood = bls.verifyAggregates(signatures.filter((one) => one !== undefined && !isKnownGood(one)) as AggregateSignature[]);
-  return bound.map(({ certificate, verdict }, index) => {
-    const signature = signatures[index];
+  const verdictOn = ({ certificate, verdict }: (typeof bound)[number], signature: AggregateSignature | undefined): CertificateVerdict => {
     if (!verdict.ok || signature === undefined) return verdict;
     if (!allGood && !isKnownGood(signature) && !bls.verifyAggregates([signature]))
       return refuse('BadSignature', `the certificate's signature is not that of validators ${verdict.signers.join(', ')} over block ${certificate.blockHash}`);
     noteGood(signature);
     return verdict;
-  });
+  };
+  for (const [index, one] of bound.entries()) yield verdictOn(one, signatures[index]);
 }
 
 /** One that was made here of seals that had been checked. */

@@ -1,6 +1,6 @@
 // BISO: which policy rules match the request, and which of them it violates (the plan's PolicyEvaluationRequest; agreement 7.2).
 import type { CompiledBisoRule } from '../compiledPolicySet.js';
-import { firstLine } from '../expression.js';
+import { firstLine } from '../expressionRun.js';
 import { nodeRegionOf, type ExpressionInput } from '../expressionVariables.js';
 import { selects } from '../labelSelector.js';
 import type { Question } from '../question.js';

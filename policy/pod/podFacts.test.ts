@@ -105,7 +105,7 @@ describe('guards', () => {
     ['a group without its size', { metadata: { labels: { 'enc.metanode.io/pod-group': 'g' } }, spec: { schedulerName: 'enc-scheduler' } }, ['UnsupportedConstraint']],
     ['soft constraints', { spec: { schedulerName: 'enc-scheduler', affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [] } }, topologySpreadConstraints: [{ whenUnsatisfiable: 'ScheduleAnyway' }] } }, []],
     ['a mirror pod', { metadata: { annotations: { 'kubernetes.io/config.mirror': 'x' } }, spec: { schedulerName: 'enc-scheduler' } }, ['MirrorPod']],
-  ])('%s', (_name, pod, names) => expect(creationGuards(pod).map(({ name }) => name)).toEqual(names));
+  ])('%s', (_name, pod, names) => expect([...creationGuards(pod), ...readPod(pod).guards].map(({ name }) => name)).toEqual(names));
   it.each<[string, PodLike, PodLike, number]>([
     ['nothing', { spec: { nodeSelector: { a: 'b' } } }, { spec: { nodeSelector: { a: 'b' } } }, 0],
     ['the node it was placed on', { spec: {} }, { spec: { nodeName: 'n' } }, 0],
@@ -131,4 +131,17 @@ it.each<[string, object]>([
   const { pod, guards } = readPod({ metadata: {}, spec: { containers: [{ name: 'a', ...container }] } } as PodLike);
   expect([pod, guards.map(({ name }) => name)]).toEqual([null, ['UnreadableRequests']]);
   expect(guards[0]!.message.length).toBeLessThan(300);
+});
+
+const many = (count: number) => Array.from({ length: count }, (_, i) => ({ name: `c${i}`, image: 'i' }));
+const labelled = (count: number) => ({ labels: Object.fromEntries(many(count).map(({ name }) => [name, ''])) });
+it.each<[says: string, beyond: PodLike, within: PodLike]>([
+  ['it has 65 containers', { spec: { containers: many(33), initContainers: many(32) } }, { spec: { containers: many(64) } }],
+  ['spec.securityContext has 300030 characters', { spec: { securityContext: { seLinuxOptions: { type: 'x'.repeat(300_000) } } } }, { spec: { securityContext: { seLinuxOptions: { type: 'x' } } } }],
+  ['pod.labels has 257 entries', { metadata: labelled(257) }, { metadata: labelled(256) }],
+  ['pod.labels has a text of 318 characters', { metadata: { labels: { ['k'.repeat(318)]: '' } } }, { metadata: { labels: { ['k'.repeat(317)]: 'v'.repeat(63) } } }],
+  ['pod.containers.name has a text of 254 characters', { spec: { containers: [{ name: 'n'.repeat(254) }] } }, { spec: { containers: [{ name: 'n'.repeat(253) }] } }],
+])('no policy is evaluated on a pod of which it says: %s', (says, beyond, within) => {
+  expect(readPod(beyond)).toMatchObject({ pod: null, guards: [{ message: expect.stringContaining(says) as string }] });
+  expect(readPod(within).guards).toEqual([]);
 });

@@ -38,7 +38,7 @@ export function pinnedRegions(spec: PodSpecLike): string[] | null {
   return bySelector === null || byAffinity === null ? (bySelector ?? byAffinity) : bySelector.filter((region) => byAffinity.includes(region));
 }
 
-const containersOf = ({ initContainers = [], containers = [], ephemeralContainers = [] }: PodSpecLike) => [...initContainers, ...containers, ...ephemeralContainers];
+export const containersOf = ({ initContainers = [], containers = [], ephemeralContainers = [] }: PodSpecLike) => [...initContainers, ...containers, ...ephemeralContainers];
 
 const sortedOnce = (names: readonly string[]) => [...new Set(names)].toSorted();
 export const containerImagesOf = (spec: PodSpecLike): string[] => sortedOnce(containersOf(spec).map(({ image }) => image ?? ''));

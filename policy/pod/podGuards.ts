@@ -2,7 +2,6 @@
 import { COMMITTED_LABELS, GROUP, LABELS, REGIONS, SCHEDULER_NAME } from '../../api/labels.js';
 import type { Violation } from '../types.js';
 import { guard } from '../violation.js';
-import { costlyConstraints } from './constraintCost.js';
 import { unweighedConstraints } from './constraintsFrom.js';
 import { hostAccessGuards } from './hostAccess.js';
 import { pinnedRegions } from './podFacts.js';
@@ -28,8 +27,6 @@ export function creationGuards({ metadata, spec = {} }: PodLike): Violation[] {
   if (metadata?.annotations?.[MIRROR_ANNOTATION] !== undefined || (source !== undefined && source !== 'api')) guards.push(guard('MirrorPod', 'it is a static pod\'s mirror, which a kubelet runs without asking', 'create the pod through the API'));
   const unsupported = unweighedConstraints({ metadata, spec });
   if (unsupported.length > 0) guards.push(guard('UnsupportedConstraint', `certified placement does not weigh ${unsupported.join(', ')}`, 'state it as a preference (preferredDuringScheduling…), or leave it out'));
-  const costly = costlyConstraints(spec);
-  if (costly !== undefined) guards.push(guard('TooManyConstraints', `it names ${costly}`, 'give the pods or nodes that are meant a label of their own, and name that'));
   return [...guards, ...regionGuards(spec), ...hostAccessGuards({ spec })];
 }
 
@@ -42,7 +39,7 @@ function changedKeys(before: Readonly<Record<string, unknown>>, after: Readonly<
   return [...new Set([...Object.keys(before), ...Object.keys(after)])].filter((key) => !same(before[key], after[key])).toSorted();
 }
 
-/** Identity labels and annotations are what the verdict was given for; other labels may change. */
+/** Identity labels and annotations are what the verdict was given for; other labels may change, as far as policies allow. */
 export function updateGuards(before: PodLike, after: PodLike): Violation[] {
   const fields = changedKeys(before.spec ?? {}, after.spec ?? {}).filter((field) => !FREE_FIELDS.includes(field));
   const labels = changedKeys(before.metadata?.labels ?? {}, after.metadata?.labels ?? {}).filter((key) => key.startsWith(`${GROUP}/`) || Object.values<string>(LABELS).includes(key));

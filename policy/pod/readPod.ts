@@ -1,13 +1,46 @@
 // The facts about a pod, or why they cannot be told: a refusal rather than a fault.
+import { BOUNDS, type Bound } from '../expressionVariables.js';
 import type { PodFacts, Violation } from '../types.js';
 import { guard } from '../violation.js';
-import { podFactsFrom } from './podFacts.js';
+import { costlyConstraints } from './constraintCost.js';
+import { containersOf, podFactsFrom } from './podFacts.js';
 import type { PodLike } from './podLike.js';
 import { QuantityError } from './quantity.js';
 
+const MOST_CONTAINERS = BOUNDS['pod']!.fields!['containers']!.length;
+/** Characters. Every container inherits it. */
+const LONGEST_SECURITY = 32 * 1024;
+
+/** What would take long to read, or to judge. */
+function excess({ spec = {} }: PodLike): Violation | undefined {
+  const containers = containersOf(spec).length;
+  if (containers > MOST_CONTAINERS) return guard('TooManyContainers', `it has ${containers} containers; at most ${MOST_CONTAINERS} are judged`, 'divide the pod');
+  const security = JSON.stringify(spec.securityContext ?? {}).length;
+  if (security > LONGEST_SECURITY) return guard('TooLarge', `spec.securityContext has ${security} characters; at most ${LONGEST_SECURITY} are read`, 'shorten it');
+  const costly = costlyConstraints(spec);
+  return costly === undefined ? undefined : guard('TooManyConstraints', `it names ${costly}`, 'give the pods or nodes that are meant a label of their own, and name that');
+}
+
+/** The first part that is larger than a verdict records, and than the cost of expressions was estimated for. */
+function beyond(value: unknown, bound: Bound | undefined, path: string): string | undefined {
+  if (bound === undefined || value === undefined || value === null) return undefined;
+  if (typeof value === 'string') return value.length > bound.length ? `${path} has a text of ${value.length} characters; at most ${bound.length} are recorded` : undefined;
+  const entries = Object.entries(value);
+  if (!bound.fields && entries.length > bound.length) return `${path} has ${entries.length} entries; at most ${bound.length} are recorded`;
+  for (const [name, part] of entries) {
+    const found = bound.fields ? beyond(part, bound.fields[name], `${path}.${name}`) : (beyond(name, bound.key, path) ?? beyond(part, bound.item, path));
+    if (found !== undefined) return found;
+  }
+  return undefined;
+}
+
 export function readPod(pod: PodLike): { pod: PodFacts | null; guards: Violation[] } {
+  const tooMuch = excess(pod);
+  if (tooMuch) return { pod: null, guards: [tooMuch] };
   try {
-    return { pod: podFactsFrom(pod), guards: [] };
+    const facts = podFactsFrom(pod);
+    const large = beyond(facts, BOUNDS['pod'], 'pod');
+    return large === undefined ? { pod: facts, guards: [] } : { pod: null, guards: [guard('TooLarge', large, 'make it smaller')] };
   } catch (error) {
     if (!(error instanceof QuantityError)) throw error;
     return { pod: null, guards: [guard('UnreadableRequests', `a container's resources cannot be read: ${error.message}`, 'write resources.requests as Kubernetes quantities')] };

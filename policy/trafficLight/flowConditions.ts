@@ -1,7 +1,7 @@
 // Whether a TrafficRule's live conditions hold: rate, budget, health, encryption, time of day, and its expression.
 import { parseAmount } from '../../api/amounts.js';
 import type { CompiledTrafficRule } from '../compiledPolicySet.js';
-import { firstLine } from '../expression.js';
+import { firstLine } from '../expressionRun.js';
 import type { Question } from '../question.js';
 import type { FlowFacts, LiveFacts } from '../types.js';
 

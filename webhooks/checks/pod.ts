@@ -3,6 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { ANNOTATIONS, LABELS, SCHEDULER_NAME } from '../../api/labels.js';
 import { isLabelValue } from '../../api/validate/labelSyntax.js';
 import { stateKeys, type WorkloadRecord } from '../../chain/types.js';
+import { evaluate } from '../../policy/evaluate.js';
 import { dataFactsFrom } from '../../policy/pod/dataFacts.js';
 import { creationGuards, ephemeralContainerGuard, updateGuards } from '../../policy/pod/podGuards.js';
 import type { PodLike } from '../../policy/pod/podLike.js';
@@ -99,13 +100,35 @@ async function createdPod(request: AdmissionRequest, context: CheckContext): Pro
   });
 }
 
+/** Rules that refuse are not enforced on what runs: a pod that they would refuse with its new labels must not get them later. */
+async function relabelGuards(request: AdmissionRequest, context: CheckContext): Promise<Violation[]> {
+  const [pod, before] = [podOf(request), (request.oldObject as PodLike | null)?.metadata?.labels ?? {}];
+  if (request.user === context.operatorUser || isDeepStrictEqual(before, pod.metadata?.labels ?? {})) return [];
+  const enforcement = await enforcementOf(request.namespace, context);
+  if (!enforcement) return [];
+  const { pod: read, guards } = readPod(pod);
+  // Of too many, fewer are always right.
+  if (!read) return Object.entries(pod.metadata?.labels ?? {}).every(([key, value]) => before[key] === value) ? [] : guards;
+  const { workload, data } = await identityOf(request, pod, context);
+  const refusals = (labels: PodFacts['labels']) =>
+    evaluate(context.client.policySet(), factsOf(request, context, { ...enforcement, object: podObjectOf(request), workload, data, pod: { ...read, labels } }))
+      .violations.filter(({ kind, action }) => kind === 'BisoPolicy' && action === 'reject_workload');
+  const known = refusals(before);
+  return refusals(read.labels).filter(({ name, rule }) => !known.some((one) => one.name === name && one.rule === rule));
+}
+
+async function changeGuards(request: AdmissionRequest, context: CheckContext): Promise<Violation[]> {
+  const guards = [...updateGuards((request.oldObject ?? {}) as PodLike, podOf(request)), ...sizeGuards(request, context)];
+  return guards.length > 0 ? guards : relabelGuards(request, context);
+}
+
 async function updatedPod(request: AdmissionRequest, context: CheckContext): Promise<AdmissionFacts | null> {
   const pod = podOf(request);
   const before = (request.oldObject ?? {}) as PodLike;
   const hasOtherSpec = !isDeepStrictEqual(before.spec, pod.spec);
   const byOperator = hasOtherSpec && request.user === context.operatorUser ? [operatorElsewhere(`${request.user} changes more of a pod than its labels and annotations`)] : [];
   const anywhere = [...operatorsMarks(request, context), ...byOperator];
-  const guards = [...updateGuards(before, pod), ...sizeGuards(request, context), ...anywhere];
+  const guards = [...(await changeGuards(request, context)), ...anywhere];
   if (guards.length === 0 && !hasOtherSpec) return null;
   const enforcement = await enforcementOf(request.namespace, context);
   if (!enforcement) return hasOtherSpec || anywhere.length > 0 ? podOutside(request, context, anywhere) : null;
@@ -121,16 +144,15 @@ const KUBERNETES_OWN = ['Ready', 'ContainersReady', 'Initialized', 'PodScheduled
 
 /** But for the conditions that the pod itself leaves to others, as a load balancer's. */
 function statusBesideGates(object: AdmissionRequest['object']): unknown {
-  const gates = ((object?.spec?.['readinessGates'] ?? []) as { conditionType: string }[]).filter(({ conditionType }) => !KUBERNETES_OWN.includes(conditionType));
+  const gates = new Set(((object?.spec?.['readinessGates'] ?? []) as { conditionType: string }[]).map(({ conditionType }) => conditionType));
   const { conditions = [], ...rest } = (object?.['status'] ?? {}) as { conditions?: { type: string }[] };
-  return [rest, conditions.filter(({ type }) => !gates.some(({ conditionType }) => conditionType === type))];
+  return [rest, conditions.filter(({ type }) => !gates.has(type) || KUBERNETES_OWN.includes(type))];
 }
 
 /** Kubelets and the control plane are not asked about while they write nothing but the status (register.ts): what comes here was written by hand. */
 export const checkPodStatus: Check = async (request, context) => {
-  const pod = podOf(request);
   const anywhere = operatorsMarks(request, context);
-  const changed = [...updateGuards((request.oldObject ?? {}) as PodLike, pod), ...sizeGuards(request, context), ...anywhere];
+  const changed = [...(await changeGuards(request, context)), ...anywhere];
   const isTheirs = request.user === context.operatorUser || isDeepStrictEqual(statusBesideGates(request.oldObject), statusBesideGates(request.object));
   if (changed.length === 0 && isTheirs) return null;
   const enforcement = await enforcementOf(request.namespace, context);

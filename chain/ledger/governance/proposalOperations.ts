@@ -22,8 +22,10 @@ function submit({ id, payload: { title, reason, content }, body: { sender }, sta
   if (isFull || own >= MAX_OPEN_EACH)
     throw new Refusal('LimitReached', `${open.length} proposals are open, ${own} of this account; at most ${MAX_OPEN} and ${MAX_OPEN_EACH} may be: wait until one is closed`);
   const { check, affected } = rulesOf(content);
-  check(state, block, content);
   const { votingMs, proposalDeposit: deposit } = block.parameters;
+  // Checking can take long. Since version 2 it is not done for who could not pay.
+  if (protocolAt(state, block.height) >= 2) move(state.fork(), { balance: sender }, 'escrow', deposit);
+  check(state, block, content);
   move(state, { balance: sender }, 'escrow', deposit);
   const record: ProposalRecord = {
     id,

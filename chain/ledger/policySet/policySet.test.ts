@@ -2,6 +2,7 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import { sha256OfJson } from '../../../crypto/canonicalJson.js';
 import { stateKeys, type PolicySetPointer, type PolicySetRecord } from '../../types.js';
 import { nestedInLoops } from '../../../policy/testing/builders.js';
+import { governedGenesis } from '../testing/governedChain.js';
 import { agreementDeploy, clusterPut, CLUSTER, policyPut, rulePut, uidOf, workloadPut } from '../testing/samplePayloads.js';
 import { TestChain } from '../testing/testChain.js';
 import { keyOf, testGenesis } from '../testing/testGenesis.js';
@@ -135,12 +136,18 @@ describe('put', () => {
     expect(new TestChain(testGenesis({ protocol: 2 })).run('operator', 'policy.put', payload)).toMatchObject({ outcome: 'refused', code: 'InvalidSpec', reason: expect.stringContaining(path) as string });
   });
 
-  it('refuses, since protocol version 2, anybody’s proposal whose expression has types that fill the memory', () => {
-    const expression = `[1]${'.map(x,{{x:x}:{x:x}})'.repeat(14)}.size()>0`;
+  const bytes = `string(b"${'a'.repeat(650)}")`;
+  it.each([
+    ['has types that fill the memory', `[1]${'.map(x,{{x:x}:{x:x}})'.repeat(14)}.size()>0`, 'computes a key of a map'],
+    ['makes a text of bytes that fills the memory', `${bytes}.split("").join(${bytes}).split("").join(${bytes}).size() < 0`, 'steps on the largest request'],
+    ['takes long to give the same for all', `"${'a'.repeat(300)}".split("").join("${'b'.repeat(290)}").lowerAscii() == ""`, 'reads nothing of the request'],
+  ])('refuses, since protocol version 2, anybody’s proposal whose expression %s', (_, expression, reason) => {
     const spec = { ...policyPut().spec, rules: [{ ...policyPut().spec.rules[0]!, requirement: { expression } }] };
     const content = { kind: 'PolicyChange' as const, changes: [{ do: 'putPolicy' as const, name: POLICY, spec }] };
-    const result = new TestChain(testGenesis({ protocol: 2 })).run('bank', 'proposal.submit', { title: 't', reason: '', content });
-    expect(result).toMatchObject({ outcome: 'refused', reason: expect.stringContaining('computes a key of a map') as string });
+    const result = new TestChain(governedGenesis({ protocol: 2 })).run('bank', 'proposal.submit', { title: 't', reason: '', content });
+    expect(result).toMatchObject({ outcome: 'refused', reason: expect.stringContaining(reason) as string });
+    // Nor is it looked at for who cannot leave the deposit.
+    expect(new TestChain(testGenesis({ protocol: 2 })).run('bank', 'proposal.submit', { title: 't', reason: '', content })).toMatchObject({ code: 'InsufficientFunds' });
   });
 
   it('bounds, since protocol version 2, what all policies may cost together', () => {

@@ -41,9 +41,11 @@ function report({ payload: { certificates }, state, block }: Operation<'particip
   const bare = certified.findIndex(({ header, certificate }) => header === undefined && certificate.round > 0);
   // Whoever was to propose in a round before may have to answer for it, by this header.
   if (bare >= 0) throw new Refusal('BadCertificate', `certificates[${bare}]: its height took more than one round: add its header`);
-  verifySeals(block.genesis.chainId, certified).forEach((verdict, index) => {
-    if (!verdict.ok) throw new Refusal('BadCertificate', `certificates[${index}]: ${verdict.code}: ${verdict.message}`);
-  });
+  let good = 0;
+  for (const verdict of verifySeals(block.genesis.chainId, certified)) {
+    if (!verdict.ok) throw new Refusal('BadCertificate', `certificates[${good}]: ${verdict.code}: ${verdict.message}`);
+    good += 1;
+  }
   if (stale >= 0)
     throw new Refusal('StaleEvidence', `certificates[${stale}]: height ${heightOf(certificates[stale]!)} is not one of the last ${MAX_CERTIFICATE_AGE} before ${block.height}`);
   const signers = certified.reduce((sum, one) => sum + credit(state, block, one), 0);

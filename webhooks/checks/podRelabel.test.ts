@@ -1,0 +1,38 @@
+// A pod does not get later the labels with which it would not have been let in.
+import { describe, expect, it } from 'vitest';
+import { admissionFacts } from '../../chain/ledger/admission/admissionShapes.js';
+import { aPolicy, aRule } from '../../policy/testing/builders.js';
+import { policySet, testContext, testPod, testRequest } from '../testing/samples.js';
+import { ScriptedChain } from '../testing/scriptedChain.js';
+import { checkPod, checkPodStatus } from './pod.js';
+
+type Labels = Record<string, string>;
+const vetted = aRule({ name: 'vetted', match: { podSelector: { matchLabels: { tier: 'payments' } } }, requirement: { expression: 'pod.images.all(i, i.startsWith("vetted/"))' } });
+const PAYMENTS = { tier: 'payments' };
+
+describe.each([['the pod', checkPod], ['its status', checkPodStatus]])('labels that are changed through %s', (_, check) => {
+  function relabel(from: Labels, to: Labels, { image = 'demo:1', violationAction = 'reject_workload' as 'reject_workload' | 'terminate_connection', byOperator = false } = {}) {
+    const context = testContext(new ScriptedChain(policySet({ policies: [aPolicy('registries', { violationAction, rules: [vetted] })] })));
+    const pod = (labels: Labels) => testPod({ metadata: { labels: { ...testPod().metadata!.labels, ...labels } }, spec: { containers: [{ name: 'main', image }] } });
+    return check(testRequest({ operation: 'UPDATE', oldObject: pod(from), object: pod(to), ...(byOperator ? { user: context.operatorUser } : {}) }), context);
+  }
+
+  it('are refused by the rule that would have refused the pod, with its clause', async () => {
+    const facts = await relabel({}, PAYMENTS);
+    expect(facts!.guards).toContainEqual(expect.objectContaining({ kind: 'BisoPolicy', name: 'registries', rule: 'vetted', clause: vetted.clause.text }));
+    expect(() => admissionFacts(facts, 'facts')).not.toThrow();
+  });
+
+  it('are refused where they are too many to be judged', async () => {
+    const filling = Object.fromEntries(Array.from({ length: 300 }, (_unused, i) => [`l${i}`, '']));
+    expect((await relabel({}, { ...filling, ...PAYMENTS }))!.guards.map(({ name }) => name)).toContain('TooLarge');
+  });
+
+  it.each<[string, Parameters<typeof relabel>]>([
+    ['the pod meets the rule', [{}, PAYMENTS, { image: 'vetted/a' }]],
+    ['no rule selects by them', [{}, { tier: 'web' }]],
+    ['the rule came when the pod had them already', [PAYMENTS, { ...PAYMENTS, more: 'x' }]],
+    ['the rule is enforced on what runs', [{}, PAYMENTS, { violationAction: 'terminate_connection' }]],
+    ['the operator writes them', [{}, PAYMENTS, { byOperator: true }]],
+  ])('are no new question where %s', async (_where, given) => expect(await relabel(...given)).toBeNull());
+});
