@@ -1,15 +1,13 @@
 // JSON that a validator or a kubelet sent: {} takes thirty times its length in memory, so 16 MiB of nothing else would end a client, each time that it is started again.
 
-/** Characters; takes no more memory than is always free. */
-const SHORT = 1024 * 1024;
 /** Members count twice, for their name. The longest true answers have a third of them, for most of what is in them are hashes and texts. */
 const MOST_VALUES = 1_000_000;
 
 const [QUOTE, COMMA, COLON, BRACKET, BACKSLASH, BRACE] = [...'",:[\\{'].map((character) => character.charCodeAt(0));
 
-/** Throws SyntaxError. */
-export function parseAnswer(text: string): unknown {
-  if (text.length > SHORT && hasMoreValues(text, MOST_VALUES)) throw new SyntaxError(`it holds more than ${MOST_VALUES} values`);
+/** Throws SyntaxError. A million values can also take a second: who has others waiting allows fewer. */
+export function parseAnswer(text: string, most = MOST_VALUES): unknown {
+  if (text.length > most && hasMoreValues(text, most)) throw new SyntaxError(`it holds more than ${most} values`);
   return JSON.parse(text);
 }
 

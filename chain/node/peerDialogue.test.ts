@@ -117,6 +117,7 @@ describe('PeerDialogue', () => {
     ['whether a receipt is good', encodePeerMessage('verified', { id: 'aa'.repeat(32), ok: false }), 'verified 1 aa false'],
     ['no answer to that', utf8(`{"type":"verified","id":"${'aa'.repeat(32)}","ok":1}`), 'malformed 1 verified.ok is 1, expected true or false'],
     ['a part of one', encodePeerMessage('part', { height: 7, index: 0, records: [['a', 'b']] }), 'part 7 0 [["a","b"]]'],
+    ['lists within lists, which take a second to read', utf8(`{"type":"consensus","message":${'['.repeat(2e6)}${']'.repeat(2e6)}}`), 'malformed 1 the message is no JSON'],
     ['a request for a part that cannot be', utf8('{"type":"getPart","height":1,"depth":99,"index":0}'), 'malformed 1 getPart.depth is 99, expected an integer from 0 to 12'],
     ['consensus', encodePeerMessage('consensus', { message: { anything: true } }), 'consensus'],
     ['no JSON', Uint8Array.of(0xff), 'malformed 1 the message is no JSON'],

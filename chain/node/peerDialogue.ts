@@ -150,8 +150,8 @@ export class PeerDialogue {
   }
 
   /** The file's text as it is: whoever asks checks it. */
-  async #part({ height, depth, index }: PeerMessages['getPart']): Promise<Uint8Array> {
-    const records = await this.snapshots.part(height, depth, index);
+  async #part({ height, depth, index, from }: PeerMessages['getPart']): Promise<Uint8Array> {
+    const records = await this.snapshots.part(height, depth, index, from);
     return utf8(`{"type":"part","height":${height},"index":${index},"records":${records ?? 'null'}}`);
   }
 

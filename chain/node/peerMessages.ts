@@ -1,4 +1,5 @@
 // What validators say to each other over their links, beside the core's own messages: as JSON, checked before anything is done with it.
+import { parseAnswer } from '../../api/parseAnswer.js';
 import { fromUtf8, utf8 } from '../../crypto/encoding.js';
 import { blockHeaderShape, certificateShape } from '../../receipts/chainShapes.js';
 import { array, hex, integer, json, literal, object, ShapeError, text, type Shape } from '../../receipts/shape.js';
@@ -14,6 +15,8 @@ const MAX_TRANSACTIONS = 20_000;
 const MAX_SYNC_BLOCKS = 64;
 /** More than the core keeps of one validator. */
 const MAX_VOTES = 64;
+/** The part of a snapshot with the shortest records has fewer. */
+const MOST_VALUES = 300_000;
 
 /** A final block as it is sent for catching up: statements follow from executing it. */
 export interface SyncBlock {
@@ -45,8 +48,9 @@ export interface PeerMessages {
   getSnapshot: object;
   /** null = there is none. */
   snapshot: { manifest: unknown };
-  getPart: { height: number; depth: number; index: number };
-  /** Its records; null = there is no such snapshot. */
+  /** `from`: only who has sent a piece of it is asked so (snapshot/pieces.ts). */
+  getPart: { height: number; depth: number; index: number; from?: number };
+  /** Its records, or a piece; null = there is no such snapshot. */
   part: { height: number; index: number; records: unknown };
   /** Of the receipt log's head at that height. */
   cosignature: Cosignature;
@@ -80,7 +84,7 @@ const shapes: { [T in PeerMessageType]: Shape<PeerMessages[T]> } = {
   blocks: object({ type, blocks: array(syncBlock, 0, MAX_SYNC_BLOCKS) }),
   getSnapshot: object({ type }),
   snapshot: object({ type, manifest: json }),
-  getPart: object({ type, height: integer(1), depth: integer(0, MAX_DEPTH), index: integer(0, 2 ** MAX_DEPTH - 1) }),
+  getPart: object({ type, height: integer(1), depth: integer(0, MAX_DEPTH), index: integer(0, 2 ** MAX_DEPTH - 1) }, { from: integer() }),
   part: object({ type, height: integer(1), index: integer(0, 2 ** MAX_DEPTH - 1), records: json }),
   cosignature: object({ type, height: integer(1), logSize: integer(), logRoot: hex(32), line: text(1, 1_024) }),
   getReceipt: object({ type, id: hex(32) }),
@@ -97,7 +101,7 @@ export function encodePeerMessage<T extends PeerMessageType>(kind: T, content: P
 export function decodePeerMessage(bytes: Uint8Array): PeerMessage {
   let value: unknown;
   try {
-    value = JSON.parse(fromUtf8(bytes));
+    value = parseAnswer(fromUtf8(bytes), MOST_VALUES);
   } catch (cause) {
     throw new LinkError('BadRecord', 'the message is no JSON', { cause });
   }

@@ -214,7 +214,7 @@ export class Validator {
       peers: () => this.#mesh.states().flatMap(({ index, connected }) => (connected ? [{ number: index, name: this.#roster.nameOf(index) }] : [])),
       ask: {
         manifest: (to) => this.#mesh.send(to, 'bulk', encodePeerMessage('getSnapshot', {})),
-        part: (to, height, depth, index) => this.#mesh.send(to, 'bulk', encodePeerMessage('getPart', { height, depth, index })),
+        part: (to, asked) => this.#mesh.send(to, 'bulk', encodePeerMessage('getPart', asked)),
       },
       restart: () => this.hooks.restart(),
     });

@@ -186,6 +186,7 @@ describe('refuses', () => {
   it.each([
     ['JSON cut short', '{"transactions": [', 400, 'BadJson'],
     ['no JSON object', '"text"', 400, 'BadJson'],
+    ['lists within lists, which take a second to read', `${'['.repeat(2e6)}${']'.repeat(2e6)}`, 400, 'BadJson'],
     ['another content type', '{"transactions":["x"]}', 400, 'BadRequest', 'text/plain'],
     ['no transactions', '{}', 400, 'BadRequest'],
     ['an empty list', '{"transactions":[]}', 400, 'BadRequest'],

@@ -22,11 +22,11 @@ export function snapshotRoutes({ snapshots }: ApiContext): Route[] {
     {
       method: 'get',
       path: '/v1/snapshot/{height}/{depth}/{part}',
-      summary: 'The records of one part of a snapshot: [key, value] pairs',
-      parameters: [number('height', "the snapshot's height"), number('depth', "the snapshot's depth"), number('part', 'a part, from 0')],
-      answer: { type: 'array' },
-      handle: async ({ height, depth, part }, _request, response) => {
-        const records = await snapshots.part(height as number, depth as number, part as number);
+      summary: 'The records of one part of a snapshot: [key, value] pairs; of a part above 4 MB, {from, of, base64}: a piece of its file, which has a pair on each line',
+      parameters: [number('height', "the snapshot's height"), number('depth', "the snapshot's depth"), number('part', 'a part, from 0'), { name: 'from', in: 'query', description: 'the byte at which the piece begins', type: 'integer' }],
+      answer: { type: ['array', 'object'] },
+      handle: async ({ height, depth, part, from }, _request, response) => {
+        const records = await snapshots.part(height as number, depth as number, part as number, from as number | undefined);
         if (records === undefined) throw new ApiError('NotFound', `there is no part ${part} of a snapshot at ${height}; the newest is in /v1/snapshot`);
         response.type('application/json').send(records);
         return undefined;

@@ -1,9 +1,13 @@
 // POST /v1/transactions as plain clients of this project send it, answered without the framework: its cost for each request is most of what a small submission costs.
 import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http';
+import { parseAnswer } from '../../../api/parseAnswer.js';
 import { ApiError, errorAnswer } from './apiError.js';
 import type { ApiContext } from './context.js';
 import { MAX_BODY_BYTES, readTransactions } from './transactionRoutes.js';
 import type { Turns } from './turns.js';
+
+/** Transactions are texts in it, so it has few. */
+const MOST_VALUES = 50_000;
 
 /** Everything else, and what looks at all unusual, goes to `application`, which knows every answer. */
 export function submissionListener(context: ApiContext, turns: Turns, application: RequestListener): RequestListener {
@@ -42,7 +46,7 @@ async function answer(context: ApiContext, body: Buffer, response: ServerRespons
 export function parsed(body: Buffer): unknown {
   let value: unknown;
   try {
-    value = JSON.parse(body.toString('utf8'));
+    value = parseAnswer(body.toString('utf8'), MOST_VALUES);
   } catch (error) {
     throw new ApiError('BadJson', `the body is no JSON: ${(error as Error).message}`);
   }

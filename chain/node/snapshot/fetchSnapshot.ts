@@ -4,6 +4,7 @@ import { NodeError, reasonOf } from '../nodeError.js';
 import type { KnownSet } from '../trustedChanges.js';
 import { discardIncoming, IncomingSnapshot } from './incomingSnapshot.js';
 import { verifyManifest, type SnapshotManifest } from './manifest.js';
+import { wholePart } from './pieces.js';
 
 /** Requests that one peer may leave unanswered. */
 const MAX_FAILURES = 3;
@@ -12,7 +13,8 @@ const MAX_FAILURES = 3;
 export interface SnapshotSource {
   readonly name: string;
   manifest(): Promise<unknown>;
-  part(height: number, depth: number, index: number): Promise<unknown>;
+  /** `from`: only of a part that came in pieces. */
+  part(height: number, depth: number, index: number, from?: number): Promise<unknown>;
 }
 export interface FetchOptions {
   genesis: Genesis;
@@ -34,29 +36,29 @@ export interface FetchOptions {
 export async function fetchSnapshot(options: FetchOptions): Promise<IncomingSnapshot | undefined> {
   const { directory, genesis, known, above } = options;
   const left = await IncomingSnapshot.resume(directory, genesis, known);
+  const other = await bestManifest(options, left?.manifest);
   let isOver = left !== undefined && left.height <= above;
   if (left && !isOver) {
     const before = left.missing.size;
-    const outcome = await fetchParts(left, options);
+    const outcome = await fetchParts(left, options, other?.by);
     if (outcome === 'Complete') return left;
     // Of which nobody gives anything, one alone may have offered, and never meant to give: then there may be another.
     if (outcome === 'Interrupted' && (left.missing.size < before || options.stopped.aborted)) return undefined;
     isOver = outcome === 'Unknown';
   }
-  const offered = await bestManifest(options);
-  if (!offered || (left && keyOf(offered.manifest) === keyOf(left.manifest))) {
+  if (!other) {
     if (left && isOver) await discardIncoming(directory);
     return undefined;
   }
-  const incoming = await IncomingSnapshot.begin(directory, offered.manifest);
-  return (await fetchParts(incoming, { ...options, sources: offered.honest })) === 'Complete' ? incoming : undefined;
+  const incoming = await IncomingSnapshot.begin(directory, other.manifest);
+  return (await fetchParts(incoming, { ...options, sources: other.honest })) === 'Complete' ? incoming : undefined;
 }
 
 /** With its steps: former validators can sign others that lead to the same block. */
 const keyOf = ({ header, depth, steps }: SnapshotManifest): string => [header.height, depth, ...steps.map(({ certificate }) => certificate.blockHash)].join('/');
 
-/** That most have, of these the newest. */
-async function bestManifest({ genesis, known, sources, above, to = Infinity, refused }: FetchOptions): Promise<{ manifest: SnapshotManifest; honest: SnapshotSource[] } | undefined> {
+/** That most have, of these the newest; undefined where that is the one `begun`. */
+async function bestManifest({ genesis, known, sources, above, to = Infinity, refused }: FetchOptions, begun?: SnapshotManifest): Promise<{ manifest: SnapshotManifest; by: number; honest: SnapshotSource[] } | undefined> {
   const offers = new Map<string, { manifest: SnapshotManifest; by: number }>();
   const honest: SnapshotSource[] = [];
   const ask = async (source: SnapshotSource): Promise<void> => {
@@ -74,19 +76,20 @@ async function bestManifest({ genesis, known, sources, above, to = Infinity, ref
   };
   await Promise.all(sources.map(ask));
   const [best] = [...offers.values()].sort((a, b) => b.by - a.by || b.manifest.header.height - a.manifest.header.height);
-  return best && { manifest: best.manifest, honest };
+  return best && keyOf(best.manifest) !== (begun && keyOf(begun)) ? { ...best, honest } : undefined;
 }
 
-/** 'Unknown': nobody has this snapshot any more. */
-async function fetchParts(incoming: IncomingSnapshot, { sources, refused, stopped }: FetchOptions): Promise<'Complete' | 'Interrupted' | 'Unknown'> {
+/** 'Unknown': nobody has this snapshot any more, or fewer than the `rivals` who offer another: one alone can give its own as slowly as it likes. */
+async function fetchParts(incoming: IncomingSnapshot, { sources, refused, stopped }: FetchOptions, rivals = 1): Promise<'Complete' | 'Interrupted' | 'Unknown'> {
   const { manifest } = incoming;
   const failures = new Map<SnapshotSource, number>();
   const unknown = new Set<SnapshotSource>();
-  const isAsked = (source: SnapshotSource): boolean => !stopped.aborted && !unknown.has(source) && (failures.get(source) ?? 0) < MAX_FAILURES;
+  const isUnknown = (): boolean => sources.length > 0 && sources.length - unknown.size < rivals;
+  const isAsked = (source: SnapshotSource): boolean => !stopped.aborted && !isUnknown() && !unknown.has(source) && (failures.get(source) ?? 0) < MAX_FAILURES;
   const fetchOne = async (source: SnapshotSource, index: number): Promise<void> => {
     let value: unknown;
     try {
-      value = await source.part(incoming.height, manifest.depth, index);
+      value = await wholePart((from) => source.part(incoming.height, manifest.depth, index, from));
     } catch {
       return void failures.set(source, (failures.get(source) ?? 0) + 1);
     }
@@ -111,5 +114,5 @@ async function fetchParts(incoming: IncomingSnapshot, { sources, refused, stoppe
     await Promise.all(sources.filter(isAsked).map(work));
   }
   if (incoming.missing.size === 0) return 'Complete';
-  return sources.length > 0 && sources.every((source) => unknown.has(source)) ? 'Unknown' : 'Interrupted';
+  return isUnknown() ? 'Unknown' : 'Interrupted';
 }

@@ -14,6 +14,6 @@ export function httpSource({ url, transport }: Endpoint, { callMs }: Timing, to?
   return {
     name: url,
     manifest: () => get(to === undefined ? '/v1/snapshot' : `/v1/snapshot?to=${to}`),
-    part: (height, depth, index) => get(`/v1/snapshot/${height}/${depth}/${index}`),
+    part: (height, depth, index, from) => get(`/v1/snapshot/${height}/${depth}/${index}${from === undefined ? '' : `?from=${from}`}`),
   };
 }

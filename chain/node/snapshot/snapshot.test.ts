@@ -165,6 +165,25 @@ describe('a snapshot', () => {
     await chain.store.close();
   });
 
+  it('that the first peer to link gives bit by bit, and nobody else has, is left when others link', async () => {
+    const { chain, manifest, parts } = await source();
+    const whole = SparseMerkleTree.fromEntries(parts.flat());
+    const own = { ...manifest, depth: 8, parts: Array.from({ length: 256 }, (_, index) => whole.part(8, index)) };
+    const honest = ['a', 'b'].map((name): SnapshotSource => ({ ...peer(name, manifest, () => undefined), part: (_height, depth, index) => Promise.resolve(depth === 3 ? parts[index] : undefined) }));
+    const first = peer('first', own, (index) => {
+      if (linked.length === 1) linked.push(...honest);
+      catchUp.linked();
+      return parts.flat().filter(([key]) => isIn(key, 8, index));
+    });
+    const linked: SnapshotSource[] = [{ ...first, part: (height, depth, index) => (depth === 8 ? first.part(height, depth, index) : Promise.resolve(undefined)) }];
+    const { catchUp, told } = catchingUp(linked, () => 0);
+    catchUp.learned(HEIGHT);
+    await vi.waitFor(() => expect(told).toEqual(['installed']), 10_000);
+    expect(first.asked.length).toBeLessThan(4);
+    await catchUp.stop();
+    await chain.store.close();
+  });
+
   it('that only validators of an earlier set certify is no longer taken by who has heard of a later one', async () => {
     const { chain, manifest, parts } = await source();
     const former = peer('former', manifest, (index) => parts[index]);

@@ -3,6 +3,7 @@ import type { Genesis } from '../../types.js';
 import { NodeError } from '../nodeError.js';
 import type { KnownSet } from '../trustedChanges.js';
 import { fetchSnapshot, type SnapshotSource } from './fetchSnapshot.js';
+import type { IncomingSnapshot } from './incomingSnapshot.js';
 import { installSnapshot } from './installSnapshot.js';
 
 /** Before the same peers are asked again. Blocks are fetched meanwhile. */
@@ -43,6 +44,8 @@ export class SnapshotCatchUp {
   /** From when to when it was told that it is far behind at this height. */
   #stood = { height: -1, since: 0, until: 0 };
   readonly #stopped = new AbortController();
+  /** Names of those that the running attempt asks, and what ends it. */
+  #attempt: { asked: Set<string>; outdated: AbortController } | undefined;
   #work: Promise<void> = Promise.resolve();
 
   constructor(
@@ -73,14 +76,16 @@ export class SnapshotCatchUp {
     return this.running;
   }
 
-  /** A peer has a new link. */
+  /** A peer has a new link. If it is not being asked, the attempt begins anew with it: the first to link may have offered what only it can give. */
   linked(): void {
     this.#hasNewLink = true;
+    if (this.#attempt && this.hooks.sources().some(({ name }) => !this.#attempt!.asked.has(name))) this.#attempt.outdated.abort();
   }
 
   /** Resolves when nothing is written any more. */
   async stop(): Promise<void> {
     this.#stopped.abort();
+    this.#attempt?.outdated.abort();
     await this.#work;
   }
 
@@ -91,11 +96,20 @@ export class SnapshotCatchUp {
     return now - this.#stood.since >= STUCK_MS;
   }
 
-  async #run(): Promise<void> {
+  async #fetch(): Promise<IncomingSnapshot | undefined> {
     const { genesis, files, above } = this.options;
-    const { refused, sources, height, known, votes } = this.hooks;
+    const { refused, height, known } = this.hooks;
+    const [sources, outdated] = [this.hooks.sources(), new AbortController()];
+    this.#attempt = { asked: new Set(sources.map(({ name }) => name)), outdated };
+    const incoming = await fetchSnapshot({ genesis, known: known(), directory: files.incoming, above: height() + Math.floor(above / 2), sources, refused, stopped: outdated.signal });
+    return !incoming && outdated.signal.aborted && !this.#stopped.signal.aborted ? this.#fetch() : incoming;
+  }
+
+  async #run(): Promise<void> {
+    const { genesis, files } = this.options;
+    const { height, votes } = this.hooks;
     try {
-      const incoming = await fetchSnapshot({ genesis, known: known(), directory: files.incoming, above: height() + Math.floor(above / 2), sources: sources(), refused, stopped: this.#stopped.signal });
+      const incoming = await this.#fetch();
       if (this.#stopped.signal.aborted) return;
       if (incoming && incoming.height <= height()) return this.#giveUp(`the blocks came sooner than the snapshot of block ${incoming.height}`);
       if (incoming) {

@@ -1,9 +1,10 @@
 // Snapshots as files: a directory for each height with manifest.json and one file of JSON lines for each part; complete as soon as it has its name.
-import { appendFile, mkdir, readdir, readFile, rename, rm } from 'node:fs/promises';
+import { appendFile, mkdir, open, readdir, readFile, rename, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { utf8 } from '../../../crypto/encoding.js';
 import { disk, replaceFile, syncDirectory, syncPath } from '../storage/durableFile.js';
 import type { SnapshotManifest, StateRecord } from './manifest.js';
+import { PIECE_BYTES, recordsIn, WHOLE_BYTES, type Piece } from './pieces.js';
 import { snapshotsToKeep } from './retention.js';
 
 const UNFINISHED = '.making';
@@ -32,15 +33,11 @@ export class SnapshotFiles {
     return height === undefined ? undefined : this.manifest(height);
   }
 
-  /** The records of a part as JSON text of an array; undefined when there is no such snapshot. */
-  async part(height: number, depth: number, index: number): Promise<string | undefined> {
+  /** JSON text of a part's records, or of a large one's piece from that byte on; undefined when there is no such snapshot. */
+  async part(height: number, depth: number, index: number, from = 0): Promise<string | undefined> {
     const manifest = await this.manifest(height);
     if (manifest?.depth !== depth || index >= manifest.parts.length) return undefined;
-    return manifest.parts[index] === null ? '[]' : this.#read(String(height), index);
-  }
-  async #read(name: string, index: number): Promise<string | undefined> {
-    const lines = await readText(path.join(this.directory, name, String(index)));
-    return lines === undefined ? undefined : `[${lines.trimEnd().replaceAll('\n', ',')}]`;
+    return manifest.parts[index] === null ? '[]' : readPart(path.join(this.directory, String(height), String(index)), from);
   }
 
   /** An empty unfinished one; what was left of others is removed. */
@@ -71,12 +68,23 @@ export class SnapshotFiles {
 /** One line for each record. */
 export const linesOf = (records: readonly StateRecord[]): string => records.map((record) => `${JSON.stringify(record)}\n`).join('');
 
-/** undefined when the file is not there. */
-export async function readText(file: string): Promise<string | undefined> {
+async function readPart(name: string, from: number): Promise<string | undefined> {
+  const file = await open(name).catch(unlessAbsent);
+  if (!file) return undefined;
   try {
-    return await readFile(file, 'utf8');
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
-    throw error;
+    const { size } = await file.stat();
+    if (size <= WHOLE_BYTES) return recordsIn(await file.readFile('utf8'));
+    const { buffer, bytesRead } = await file.read(Buffer.alloc(PIECE_BYTES), 0, PIECE_BYTES, Math.min(from, size));
+    return JSON.stringify({ from, of: size, base64: buffer.toString('base64', 0, bytesRead) } satisfies Piece);
+  } finally {
+    await file.close();
   }
+}
+
+/** undefined when the file is not there. */
+export const readText = (file: string): Promise<string | undefined> => readFile(file, 'utf8').catch(unlessAbsent);
+
+function unlessAbsent(error: unknown): undefined {
+  if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
+  return undefined;
 }

@@ -1,4 +1,5 @@
 // Asks peers for snapshots over their links: a request and its answer are two messages, brought together here.
+import type { PeerMessages } from '../peerMessages.js';
 import type { SnapshotSource } from './fetchSnapshot.js';
 
 const ANSWER_WITHIN_MS = 10_000;
@@ -6,7 +7,7 @@ const ANSWER_WITHIN_MS = 10_000;
 export interface AskSnapshot {
   /** False when there is no link. */
   manifest(peer: number): boolean;
-  part(peer: number, height: number, depth: number, index: number): boolean;
+  part(peer: number, asked: PeerMessages['getPart']): boolean;
 }
 
 interface Waiting {
@@ -26,7 +27,7 @@ export class SnapshotPeers {
     return {
       name,
       manifest: () => this.#answer(peer, `${peer}`, () => this.ask.manifest(peer)),
-      part: (height, depth, index) => this.#answer(peer, `${peer}/${height}/${index}`, () => this.ask.part(peer, height, depth, index)),
+      part: (height, depth, index, from) => this.#answer(peer, `${peer}/${height}/${index}`, () => this.ask.part(peer, { height, depth, index, ...(from === undefined ? {} : { from }) })),
     };
   }
 

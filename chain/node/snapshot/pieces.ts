@@ -1,0 +1,36 @@
+// A part that no message holds travels in pieces of its file. Parts are cut by the hashes of keys, so whoever tries many keys can make one as large as it can pay for.
+import { parseAnswer } from '../../../api/parseAnswer.js';
+import { integer, object, text } from '../../../receipts/shape.js';
+
+/** A message of a link can have 4 MiB: a part of so many bytes goes whole, and a piece has as many in base64. */
+export const WHOLE_BYTES = 4_000_000;
+export const PIECE_BYTES = (WHOLE_BYTES / 4) * 3;
+/** It is kept in memory until it can be checked. */
+const MAX_PART_BYTES = 64 * 1024 * 1024;
+
+/** Bytes of a file with a record on each line. */
+export interface Piece {
+  from: number;
+  /** Of the whole file. */
+  of: number;
+  base64: string;
+}
+const pieceShape = object({ from: integer(), of: integer(1, MAX_PART_BYTES), base64: text(1, WHOLE_BYTES) });
+
+/** JSON text of an array. */
+export const recordsIn = (lines: string): string => `[${lines.trimEnd().replaceAll('\n', ',')}]`;
+
+/** What `ask` answers, or the records that its pieces make. Rejects when these do not fit together. */
+export async function wholePart(ask: (from?: number) => Promise<unknown>): Promise<unknown> {
+  const first = await ask();
+  if (typeof first !== 'object' || first === null || Array.isArray(first)) return first;
+  const { of } = pieceShape(first, 'piece');
+  const pieces: Buffer[] = [];
+  for (let from = 0; from < of; from += PIECE_BYTES) {
+    const piece = pieceShape(from === 0 ? first : await ask(from), 'piece');
+    const bytes = Buffer.from(piece.base64, 'base64');
+    if (piece.from !== from || bytes.length !== Math.min(PIECE_BYTES, of - from)) throw new RangeError(`it is not the piece from byte ${from} on`);
+    pieces.push(bytes);
+  }
+  return parseAnswer(recordsIn(Buffer.concat(pieces).toString()));
+}
