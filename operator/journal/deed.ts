@@ -30,7 +30,8 @@ export interface Deed {
 
 const REASON_BYTES = 1_000;
 const ACTION_BYTES = 500;
-const MOST_ACTIONS = 16;
+/** Of one receipt. */
+export const MOST_ACTIONS = 16;
 const FOUND = 'found done afterwards';
 
 /** The API server leaves out empty lists, and adds defaults. */

@@ -185,6 +185,25 @@ describe('a deed that fails', () => {
     await minutes(1);
     expect([told(), state.data]).toEqual([['cut a'], {}]);
   });
+
+  it('without an answer, and succeeds just before its leader ends, is not told again by the next', async () => {
+    const { leader, told } = world();
+    const { journal, cutting } = leader();
+    for (let attempt = 0; attempt < 2; attempt++) await journal.carryOut([{ ...cutting('a'), do: silence }]);
+    await (await journal.carryOut([cutting('a')])).receipt;
+    await journal.stop();
+    await leader().journal.resume();
+    await minutes(1);
+    expect(told()).toEqual(['cut a']);
+  });
+});
+
+it('tells every deed of a pass that has more than one receipt holds', async () => {
+  const { state, leader, told } = world();
+  const { journal, cutting } = leader();
+  const deeds = Array.from({ length: 20 }, (_, index) => cutting(`p${index}`));
+  expect(await (await journal.carryOut(deeds)).receipt).toEqual({ transactionId: 'r2' });
+  expect([told(), state.receipts.map(({ actions }) => actions.length)]).toEqual([deeds.map(({ action }) => action), [16, 4]]);
 });
 
 describe('the ConfigMap', () => {

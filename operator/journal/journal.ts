@@ -13,7 +13,7 @@ import { isDeclined } from '../../kube/kubeError.js';
 import { RESOURCES, within, type KubeObject } from '../../kube/kubeObject.js';
 import type { ChainWriter } from '../ledger/chainWriter.js';
 import type { Logger } from '../runtime/logger.js';
-import { asKept, isLeft, reportOf, type Deed, type Report, type Trace } from './deed.js';
+import { asKept, isLeft, MOST_ACTIONS, reportOf, type Deed, type Report, type Trace } from './deed.js';
 import type { JournalStore } from './journalStore.js';
 
 export interface JournalSources {
@@ -34,7 +34,7 @@ export interface Outcome<D> {
   done: D[];
   /** Why others failed. */
   faults: Map<D, unknown>;
-  /** Of what is done, if anything is. Rejects with ChainError; where validators have not taken the report, it is sent until they do. */
+  /** Of what is done, if anything is; the last, where one does not hold all. Rejects with ChainError; where validators have not taken the report, it is sent until they do. */
   receipt: Promise<FinalisedResult> | undefined;
 }
 
@@ -78,31 +78,34 @@ export class Journal {
   /** In their order. Never rejects. */
   async carryOut<D extends Doable>(deeds: readonly D[], how: 'each by itself' | 'until one fails' = 'each by itself'): Promise<Outcome<D>> {
     const outcome: Outcome<D> = { done: [], faults: new Map(), receipt: undefined };
-    if (deeds.length === 0) return outcome;
-    const id = randomUUID();
-    this.#busy.add(id);
-    await settlesWithin(this.#put(id, { deeds: asKept(deeds) }), WAIT_MS);
-    for (const deed of deeds) if (how === 'each by itself' || outcome.faults.size === 0) await this.#try(id, deed, outcome);
-    if (outcome.done.length === 0) this.#strike(id);
-    else outcome.receipt = this.#tell(id, reportOf(outcome.done));
-    // The caller may fail before it waits for that.
-    outcome.receipt?.catch(() => undefined);
+    const goesOn = () => how === 'each by itself' || outcome.faults.size === 0;
+    for (let from = 0; from < deeds.length && goesOn(); from += MOST_ACTIONS) {
+      const [id, some, before] = [randomUUID(), deeds.slice(from, from + MOST_ACTIONS), outcome.done.length];
+      this.#busy.add(id);
+      await settlesWithin(this.#put(id, { deeds: asKept(some) }), WAIT_MS);
+      for (const deed of some) if (goesOn()) await this.#try(id, deed, outcome);
+      if (outcome.done.length === before) this.#strike(id);
+      else outcome.receipt = Promise.all([outcome.receipt, this.#tell(id, reportOf(outcome.done.slice(before)))]).then(([, last]) => last);
+      // The caller may fail before it waits for that.
+      outcome.receipt?.catch(() => undefined);
+    }
     return outcome;
   }
 
   /** For a pass that has one deed at most, as its last write to the API server, and tells of it among other things. Settles as the pass does. */
   async during<T>(pass: (page: Page) => Promise<T>): Promise<T> {
     const id = randomUUID();
-    let untold: { entry: Entry; giveBack: () => void } | undefined;
+    let untold: { entry: Entry; end: (isDone: boolean) => void } | undefined;
     const page: Page = {
       write: async (deed) => {
         const entry = { deeds: asKept([deed]) };
         this.#busy.add(id);
         await settlesWithin(this.#put(id, entry), WAIT_MS);
-        untold = { entry, giveBack: this.#answerFor(id, deed) };
+        untold = { entry, end: this.#answerFor(id, deed) };
       },
       tell: (report) => {
         if (!untold) return this.sources.chain.send('reconcile.report', report);
+        untold.end(true);
         untold = undefined;
         return this.#tell(id, report);
       },
@@ -118,7 +121,7 @@ export class Journal {
       }
       throw error;
     } finally {
-      untold?.giveBack();
+      untold?.end(false);
       if (untold) this.#strike(id);
     }
   }
@@ -144,22 +147,31 @@ export class Journal {
   }
 
   async #try<D extends Doable>(id: string, deed: D, { done, faults }: Outcome<D>): Promise<void> {
-    const giveBack = this.#answerFor(id, deed);
+    const end = this.#answerFor(id, deed);
     try {
-      if (await deed.do()) return void done.push(deed);
+      if (await deed.do()) done.push(deed);
     } catch (error) {
       faults.set(deed, error);
       if (!isDeclined(error)) return this.#doubt(deed);
     }
-    giveBack();
+    end(done.at(-1) === deed);
   }
 
-  /** Returns what to call if it was not done. */
-  #answerFor(id: string, deed: Deed): () => void {
+  /** Returns what to call when it is known whether it was done. */
+  #answerFor(id: string, deed: Deed): (isDone: boolean) => void {
     const same = sameness(deed);
     const before = this.#latest.get(same);
     this.#latest.set(same, id);
-    return () => void (before === undefined ? this.#latest.delete(same) : this.#latest.set(same, before));
+    return (isDone) => {
+      if (isDone) this.#dropTries(same);
+      else if (before === undefined) this.#latest.delete(same);
+      else this.#latest.set(same, before);
+    };
+  }
+
+  /** The next leader would find their trace, and tell the deed again. */
+  #dropTries(same: string): void {
+    for (const [id, entry] of this.#owed) if ('deeds' in entry && entry.deeds.every((deed) => sameness(deed) === same)) this.#strike(id);
   }
 
   /** The API server may have done it. */
