@@ -1,6 +1,7 @@
 // The court's API as a table: agreements (deploy, list, verify), cases, evidence, decisions, appeals; reading is proved, writing is relayed.
 import type { AgreementSpec } from '../../api/index.js';
 import { API_VERSION } from '../../api/labels.js';
+import { schemaErrors } from '../../api/validate/schemaErrors.js';
 import { validateAgreement } from '../../api/validate/validateAgreement.js';
 import type { Agreement } from '../../api/index.js';
 import { agreementHash, verifyAgreementSignatures } from '../../chain/client/agreementSignatures.js';
@@ -102,7 +103,9 @@ export function courtRoutes(context: CourtContext): CourtRoute[] {
 function verify(body: unknown): object {
   if (typeof body !== 'object' || body === null || Array.isArray(body)) throw new CourtError('BadRequest', 'the body is no Agreement spec', 'body');
   const agreement = { apiVersion: API_VERSION, kind: 'Agreement', metadata: { name: 'agreement' }, spec: body } as unknown as Agreement;
-  const errors = validateAgreement(agreement);
+  // All faults of a stranger's megabyte would be a hundred times as long.
+  const misshapen = schemaErrors('Agreement', agreement, 'first');
+  const errors = misshapen.length > 0 ? misshapen : validateAgreement(agreement);
   if (errors.length > 0) return { hash: null, errors, missing: [] };
   const spec = { ...agreement.spec, signatures: agreement.spec.signatures ?? [] };
   return { hash: agreementHash(spec), ...verifyAgreementSignatures(spec) };

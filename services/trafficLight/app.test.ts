@@ -1,6 +1,6 @@
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
 import { HeldBytes } from '../../api/heldBytes.js';
 import { unendingPost } from '../../api/testing/unendingPost.js';
 import { ChainError } from '../../chain/client/chainError.js';
@@ -93,6 +93,17 @@ describe('POST /v1/decisions', () => {
     failures = [new ChainError('Refused', 'stale', { refusal: { code: 'StalePolicyHeight', message: 'stale' } } as never)];
     expect((await post(flow)).status).toBe(200);
     expect(submitted).toHaveLength(1);
+  });
+
+  it('lets others be heard between the decisions of a batch that takes long', async () => {
+    const heardAfter: number[] = [];
+    const slowly = vi.spyOn(client, 'policySet').mockImplementation(() => {
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 10);
+      setImmediate(() => heardAfter.push(submitted.length));
+      return policies;
+    });
+    await post({ flows: [flow, flow, flow] }, '/v1/decisions/batch').finally(() => slowly.mockRestore());
+    await vi.waitFor(() => expect(heardAfter).toEqual([1, 2, 3]));
   });
 
   it('decides on a batch in its order', async () => {

@@ -1,4 +1,5 @@
 // The decision API over HTTP: POST /v1/decisions and /v1/decisions/batch; whatever is sent, the answer is a decision or an error that names its fault.
+import { setImmediate } from 'node:timers/promises';
 import express, { type ErrorRequestHandler, type Express, type RequestHandler } from 'express';
 import { HeldBytes } from '../../api/heldBytes.js';
 import { ChainError } from '../../chain/client/chainError.js';
@@ -9,6 +10,7 @@ import { MAX_BATCH, openApi } from './openApi.js';
 import { readRequest, type Asked } from './readRequest.js';
 
 export const MAX_BODY_BYTES = 1_048_576;
+const TURN_MS = 5;
 
 export interface AppParts {
   now(): number;
@@ -46,6 +48,20 @@ function flowsOf(body: unknown): unknown[] {
   return flows;
 }
 
+/** Others are heard between the decisions of a batch, which can take seconds together. Those to be recorded wait for the validators all at once. */
+async function inTurns(asked: readonly Asked[], decide: AppParts['decide']): Promise<Decision[]> {
+  const decisions: Promise<Decision>[] = [];
+  let turnBegan = performance.now();
+  for (const one of asked) {
+    if (performance.now() - turnBegan > TURN_MS) turnBegan = await setImmediate().then(() => performance.now());
+    const decision = decide(one);
+    // It may fail before the last has begun.
+    decision.catch(() => undefined);
+    decisions.push(decision);
+  }
+  return Promise.all(decisions);
+}
+
 export function createApp({ now, decide, ready, status, metrics, failed, held = new HeldBytes() }: AppParts): Express {
   const app = express().disable('x-powered-by');
   const json = express.json({ limit: MAX_BODY_BYTES, type: () => true, inflate: false });
@@ -57,7 +73,7 @@ export function createApp({ now, decide, ready, status, metrics, failed, held = 
   app.post('/v1/decisions/batch', json, async ({ body }, response) => {
     // All are read before the first is decided: a batch with a fault leaves no record.
     const asked = flowsOf(body).map((flow, index) => readRequest(flow, now(), `$.flows[${index}]`));
-    response.json({ decisions: await Promise.all(asked.map(decide)) });
+    response.json({ decisions: await inTurns(asked, decide) });
   });
   for (const path of ['/v1/decisions', '/v1/decisions/batch']) app.all(path, only('POST'));
   app.get('/v1/status', async (_request, response) => void response.json(await status()));

@@ -310,6 +310,15 @@ it('says of a receipt that is no JSON the same in every version of Node.js, sinc
   expect(reason).toBe('evidence.bundle: BadStatement: the payload is no statement of a receipt');
 });
 
+it.each([[1, 'BadEvidence'], [2, 'Filed']])('under protocol version %i, a receipt with a false step that changes nothing is %s: it is not checked any more', (protocol, code) => {
+  chain = new GovernedChain(governedGenesis(protocol === 2 ? { protocol } : {}));
+  for (let block = 0; block < 10; block++) chain.pass(1_000);
+  const header = testHeader(validators.set, { height: 100 });
+  const steps = [{ header, certificate: testCertificate(validators, header, [0]), set: validators.set }];
+  const bundle = { ...testBundles(validators, [testFacts(0)])[0]!, steps };
+  expect(chain.run('bank', 'case.evidence', { caseId: open(), evidence: { type: 'receipt', bundle } })).toMatchObject({ code });
+});
+
 describe('refused', () => {
   const unknown = 'ab'.repeat(32);
   it.each<[what: string, code: string, act: () => { code: string }]>([

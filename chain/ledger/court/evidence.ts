@@ -53,7 +53,9 @@ function verified(state: Overlay, block: BlockContext, filing: Filing, evidence:
     case 'receipt': {
       const { header, certificate } = evidence.bundle;
       mustBeCertified(state, block, filing, header, certificate);
-      const checked = verifyReceipt(evidence.bundle, { chainId: block.genesis.chainId, validatorSet: validatorSetAt(state, header.height) });
+      // Any header would do for a step that changes nothing, and each costs the check of a certificate: since version 2 they are passed over.
+      const steps = (evidence.bundle.steps ?? []).filter((step) => step.header.validatorsHash !== step.header.nextValidatorsHash);
+      const checked = verifyReceipt(protocolAt(state, block.height) >= 2 ? { ...evidence.bundle, steps } : evidence.bundle, { chainId: block.genesis.chainId, validatorSet: validatorSetAt(state, header.height) });
       if (!checked.ok) throw new Refusal('BadEvidence', `evidence.bundle: ${checked.code}: ${faultOf(checked, protocolAt(state, block.height))}`);
       const { operationType, outcome, code, receiptId } = checked.statement.predicate;
       return `receipt ${receiptId}: ${operationType} was ${outcome} (${code}) at height ${header.height}`;
