@@ -153,11 +153,11 @@ describe('verifySeals', () => {
     const former = testValidators(4, 67, 3);
     const theirs = testCertificate(former, testHeader(former.set), [0, 2, 3]);
     expect(verifyCertificate('enc-test', former.set, testHeader(former.set), theirs).ok).toBe(true);
-    expect(verifySeals('enc-test', [{ set: four.set, certificate: theirs }])).toMatchObject([{ ok: false, code: 'BadSignature' }]);
-    expect(verifySeals('enc-other', [{ set: former.set, certificate: theirs }])).toMatchObject([{ ok: false, code: 'BadSignature' }]);
+    expect([...verifySeals('enc-test', [{ set: four.set, certificate: theirs }])]).toMatchObject([{ ok: false, code: 'BadSignature' }]);
+    expect([...verifySeals('enc-other', [{ set: former.set, certificate: theirs }])]).toMatchObject([{ ok: false, code: 'BadSignature' }]);
   });
 
   it('refuses a header that is not the certificate’s', () => {
-    expect(verifySeals('enc-test', [{ set: four.set, certificate, header: { ...header, stateRoot: '00'.repeat(32) } }])).toMatchObject([{ ok: false, code: 'WrongBlock' }]);
+    expect([...verifySeals('enc-test', [{ set: four.set, certificate, header: { ...header, stateRoot: '00'.repeat(32) } }])]).toMatchObject([{ ok: false, code: 'WrongBlock' }]);
   });
 });
