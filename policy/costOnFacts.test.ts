@@ -39,4 +39,9 @@ describe('costOfVerdicts', () => {
     expect(flowing(['EU', 'Global'])).toBe(5 * flowing(['US']));
     expect(cost('pod.images.all(i, node.labels.all(l, l != i))')).toBeLessThan(10);
   });
+
+  it('counts a traffic rule whatever its loops call their items', () => {
+    const costWith = (item: string) => costOfVerdicts([aTrafficRule('r', { conditions: { expression: `pod.images.all(${item}, ${item}.contains("bank"))` } }).spec], [], [someFacts({ pod, data: { destinationRegions: ['US'] } })]);
+    expect(costWith('node')).toBe(costWith('item'));
+  });
 });

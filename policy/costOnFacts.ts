@@ -55,7 +55,7 @@ const TEXT_PER_STEP = 64;
 function stepsOf(rule: object, text: string | undefined, use: ExpressionUse, bounds: Bounds): number {
   const reading = Math.ceil(JSON.stringify(rule).length / TEXT_PER_STEP);
   const compiled = text === undefined ? undefined : compileExpression(text, use);
-  if (!compiled?.ok || compiled.expression.needsNode === 'node') return reading;
+  if (!compiled?.ok || (use === 'requirement' && compiled.expression.needsNode === 'node')) return reading;
   return reading + compiled.expression.cost('whole', bounds).steps;
 }
 

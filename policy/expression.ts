@@ -5,6 +5,7 @@ import { withOwnFunctions, type Functions } from './expressionFunctions.js';
 import { nestingFault } from './expressionNesting.js';
 import { expressionFault, impossibleValue, membersOf, variablesOf, type ExpressionFault } from './expressionRules.js';
 import { firstLine, frugalRun, type Run } from './expressionRun.js';
+import { typeFault } from './expressionTypes.js';
 import { contextOf, environments, type Bounds, type ExpressionInput, type ExpressionUse } from './expressionVariables.js';
 
 export interface CompiledExpression {
@@ -52,6 +53,8 @@ function compile(text: string, use: ExpressionUse, functions: Functions): Compil
     const checked = parsed.check();
     if (!checked.valid) return refused(firstLine(checked.error), positionOf(checked.error));
     if (String(checked.type) !== 'bool') return refused(`gives ${String(checked.type)}, not bool`, 0);
+    const untyped = functions === 'own' ? typeFault(parsed.ast) : undefined;
+    if (untyped) return refused(untyped.message, untyped.position);
     const constant = variablesOf(parsed.ast).size === 0;
     const run: Run = functions === 'former' ? parsed : frugalRun(withOwnFunctions(environments[use].parse(text)));
     return { ok: true, expression: { text, needsNode: nodeNeed(parsed.ast), needsPod: [...membersOf(parsed.ast, 'pod')].some((member) => member !== 'labels'), constant, mistake: impossibleValue(parsed.ast), whenFalse: constant && functions === 'own' ? 'it forbids everything that it matches' : `${text} does not hold`, cost: (counting, bounds) => estimateCost(parsed.ast, counting, bounds), holds: (input) => run(contextOf(input)) === true } };

@@ -14,9 +14,7 @@ function stepsOf(text: string, counting: Counting = 'whole'): number {
 it.each<[text: string, characters: number, former: number]>([
   [`string(b"${'a'.repeat(650)}")`, 650, 69],
   ['request["user"]', 1_024, 11],
-  ['request[data.classification]', 1_024, 12],
   ['pod["containers"][0]["image"]', 512, 15],
-  ['pod[request.user][0].image', 512, 15],
   ['pod.containers[0].kind', 9, 13],
   ['pod.labels.map(k, k)[0]', 317, 713],
   ['pod.labels.filter(k, true)[0]', 317, 713],
@@ -25,6 +23,13 @@ it.each<[text: string, characters: number, former: number]>([
   const looping = (body: string) => `${text}.split("").all(c, ${body})`;
   expect(stepsOf(looping('!false')) - stepsOf(looping('true'))).toBeGreaterThan(characters);
   expect(stepsOf(looping('true'), 'former')).toBe(former);
+});
+
+it.each([['request[data.classification]', 12], ['pod[request.user][0].image', 15]])('takes no %s, of which nobody knows the length, but for the first version of the rules', (text, former) => {
+  const looping = `${text}.split("").all(c, true)`;
+  expect(() => stepsOf(looping)).toThrow('computes the name of a member');
+  const compiled = compileExpression(looping, 'requirement', 'former');
+  expect(compiled.ok && compiled.expression.cost('former').steps).toBe(former);
 });
 
 it('has a bound for every text, list and map that an expression can read', () => {

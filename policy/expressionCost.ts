@@ -45,7 +45,7 @@ interface Measure {
   written(value: unknown): Bound;
   /** `of.name`. */
   member(of: Bound, name: string): Bound;
-  /** `of[key]`. */
+  /** `of[key]`; the name of a member is written down (expressionTypes.ts). */
   indexed(of: Bound, key: ASTNode): Bound;
   /** What a loop runs over: the items of a list, the keys of a map. */
   range(of: Bound): Bound;
@@ -67,7 +67,7 @@ const whole: Measure = {
   order: (a, b) => Math.min(whole.scan(a), whole.scan(b)),
   written: (value) => ({ length: typeof value === 'string' || value instanceof Uint8Array ? value.length : 1 }),
   member: ({ fields, item }, name) => whole.larger(fields?.[name] ?? NONE, item ?? (fields?.[name] ? NONE : ONE)),
-  indexed: (of, key) => (key.op === 'value' ? whole.member(of, String(key.args)) : Object.values(of.fields ?? {}).reduce(whole.larger, of.item ?? ONE)),
+  indexed: (of, key) => (key.op === 'value' ? whole.member(of, String(key.args)) : (of.item ?? ONE)),
   range: ({ length, item, key }) => ({ length, item: key ?? item ?? ONE }),
 };
 const former: Measure = {

@@ -113,7 +113,9 @@ export interface Bound {
 }
 const textOf = (length: number): Bound => ({ length });
 const listOf = (length: number, item: Bound): Bound => ({ length, item });
-const labels: Bound = { ...listOf(256, textOf(63)), key: textOf(317) };
+/** Of a pod, a namespace or a node. */
+export const MOST_LABELS = 256;
+const labels: Bound = { ...listOf(MOST_LABELS, textOf(63)), key: textOf(317) };
 const names = (length: number, each: number) => listOf(length, textOf(each));
 
 /** By variable. */

@@ -1,0 +1,39 @@
+// The cost of an expression is told from the types of its parts, so each part must have one. It reads what the pinned CEL library notes when it checks them.
+import type { ASTNode } from '@marcbachmann/cel-js';
+import { nodesOf, type ExpressionFault } from './expressionRules.js';
+
+interface Type {
+  name: string;
+  kind: string;
+  hasDynType: boolean;
+  /** As that of the items of []. */
+  hasPlaceholderType: boolean;
+}
+/** None has the name of a loop's variable, or what has() asks for. */
+const typeOf = (node: ASTNode) => (node as { checkedType?: Type }).checkedType;
+
+const KEYS: readonly string[] = ['string', 'int', 'bool'];
+/** That of -9223372036854775808, whose sign is a node of its own. */
+const LARGEST = 2n ** 63n;
+
+function keyOf(node: ASTNode): ASTNode | undefined {
+  if (node.op === '[]') return node.args[1];
+  return node.op === 'in' && typeOf(node.args[1])?.kind === 'map' ? node.args[0] : undefined;
+}
+
+function faultOf(node: ASTNode): string | undefined {
+  if (node.op === 'value' && typeof node.args === 'bigint' && (node.args > LARGEST || node.args < -LARGEST)) return 'has a number of more than 64 bits';
+  const type = typeOf(node);
+  if (type?.hasDynType) return 'computes the name of a member; write it down, as pod.labels';
+  if (type?.hasPlaceholderType && node.op !== 'list' && node.op !== 'map') return 'makes something of no known type of [] or {}; leave that out';
+  // Whatever else is looked up is first written out as a text.
+  const key = keyOf(node);
+  const keyType = key && typeOf(key)?.name;
+  return keyType === undefined || KEYS.includes(keyType) ? undefined : `looks up a key of type ${keyType}; a key is a string, an int or a bool`;
+}
+
+/** To be asked after its types are checked. The innermost part that is at fault is told. */
+export function typeFault(tree: ASTNode): ExpressionFault | undefined {
+  const node = [...nodesOf(tree)].findLast((one) => faultOf(one) !== undefined);
+  return node && { message: faultOf(node)!, position: node.start };
+}
