@@ -75,6 +75,13 @@ describe('Informer', () => {
     expect(informer.get('a')?.kind).toBeUndefined();
   });
 
+  it('lists again although one object is too deep to be compared', async () => {
+    const deep = () => ({ ...node('a', '1'), spec: JSON.parse('['.repeat(9_000) + ']'.repeat(9_000)) as unknown });
+    const { informer, changes } = makeInformer([{ items: [deep()], version: '10' }, { items: [deep(), node('b', '11')], version: '11' }], [{ end: gone }]);
+    await informer.start();
+    await vi.waitFor(() => expect(changes).toContain('added b 11'));
+  });
+
   it('goes on from the last version it saw when a watch ends or breaks, bookmarks included', async () => {
     const { informer, changes, asked } = makeInformer(
       [{ items: [], version: '10' }],

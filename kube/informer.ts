@@ -40,6 +40,16 @@ const EXPIRED = ['Expired', 'Gone'];
 /** No answer, or that of an API server that is busy or just starting. */
 const LATER = [0, 429, 503];
 
+/** One object that is too deep for the stack must not end the watch of all: it counts as changed. */
+function isSame(a: unknown, b: unknown): boolean {
+  try {
+    return isDeepStrictEqual(a, b);
+  } catch (error) {
+    if (error instanceof RangeError) return false;
+    throw error;
+  }
+}
+
 export class Informer<T extends KubeObject> {
   readonly #objects = new Map<string, T>();
   readonly #index = new Map<string, Map<string, T>>();
@@ -168,7 +178,7 @@ export class Informer<T extends KubeObject> {
         const object = this.#kept({ apiVersion: this.resource.apiVersion, kind: this.resource.kind, ...item });
         const known = this.#objects.get(keyOf(object));
         // A second copy of a large cluster may not fit the memory.
-        found.set(keyOf(object), isDeepStrictEqual(known, object) ? known! : object);
+        found.set(keyOf(object), isSame(known, object) ? known! : object);
       }
       version = page.metadata.resourceVersion ?? '';
     }
@@ -225,7 +235,7 @@ export class Informer<T extends KubeObject> {
     this.#objects.set(key, object);
     this.#reindex(key, old, object);
     if (!old) this.#tell({ type: 'added', object });
-    else if (old.metadata.resourceVersion !== object.metadata.resourceVersion || !isDeepStrictEqual(old, object))
+    else if (old.metadata.resourceVersion !== object.metadata.resourceVersion || !isSame(old, object))
       this.#tell({ type: 'updated', object, old });
   }
 

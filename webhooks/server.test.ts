@@ -102,6 +102,7 @@ describe('the HTTPS port', () => {
     ['another object', () => send('{"kind":"Pod"}'), 400, 'MalformedReview'],
     ['bytes that are no text', () => send(Buffer.from([0xff, 0xfe, 0x00])), 400, 'MalformedRequest'],
     ['more than any object can have', () => send(`"${'x'.repeat(MAX_BODY_BYTES)}"`), 413, 'TooLarge'],
+    ['more values than any object can have', () => send('['.repeat(2_100_000) + ']'.repeat(2_100_000)), 400, 'MalformedRequest'],
     ['an unknown encoding', () => send(review, { headers: { 'content-encoding': 'secret' } }), 415, 'MalformedRequest'],
     ['another path', () => send(review, { where: '/' }), 404, 'NotFound'],
     ['another method', () => send('', { method: 'GET' }), 405, 'MethodNotAllowed'],

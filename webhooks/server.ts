@@ -1,8 +1,9 @@
 // The HTTPS server: two paths that take an AdmissionReview, and limits that no input gets past.
 import https from 'node:https';
-import express, { type ErrorRequestHandler, type Express, type Request, type Response } from 'express';
+import express, { type ErrorRequestHandler, type Express, type Request, type RequestHandler, type Response } from 'express';
 import { shareConnections } from '../api/fairShare.js';
 import { KEEP_ALIVE_MS } from '../api/http.js';
+import { parseAnswer } from '../api/parseAnswer.js';
 import { ReviewError, readReview, writeReview, type AdmissionRequest } from './admission/review.js';
 import type { Answered } from './answer.js';
 import { largeBodies } from './largeBodies.js';
@@ -13,6 +14,10 @@ import type { Metrics } from './metrics.js';
 export const MAX_BODY_BYTES = 20 * 1024 * 1024;
 /** Most pods are a tenth of it. */
 const SMALL_BODY_BYTES = 128 * 1024;
+/** Parsed, they can take thirty times as much. One that is larger is in work alone. */
+const LARGE_BODIES_BYTES = 4 * 1024 * 1024;
+/** In what etcd stores, a value takes two bytes at least. */
+const MAX_VALUES = 2_000_000;
 const HEADERS_TIMEOUT_MS = 5_000;
 const REQUEST_TIMEOUT_MS = 10_000;
 /** Node looks for requests that take too long only so often. */
@@ -31,6 +36,11 @@ const refuseBody: ErrorRequestHandler = (error: { status?: number; message?: str
       message: status === 413 ? `the body is larger than ${MAX_BODY_BYTES} bytes` : (error.message ?? 'unreadable request'),
     },
   });
+};
+
+const parseBody: RequestHandler = (incoming, _response, next) => {
+  if (incoming.body) incoming.body = parseAnswer(incoming.body as string, MAX_VALUES);
+  next();
 };
 
 function handler(answer: Answer, metrics: Metrics, logger: Logger) {
@@ -73,7 +83,7 @@ function handler(answer: Answer, metrics: Metrics, logger: Logger) {
 
 export function createApp(answers: { validate: Answer; mutate: Answer }, metrics: Metrics, logger: Logger): Express {
   const app = express().disable('x-powered-by').disable('etag');
-  const json = [largeBodies({ small: SMALL_BODY_BYTES, together: MAX_BODY_BYTES }), express.json({ limit: MAX_BODY_BYTES, type: () => true, inflate: false })];
+  const json = [largeBodies({ small: SMALL_BODY_BYTES, together: LARGE_BODIES_BYTES }), express.text({ limit: MAX_BODY_BYTES, type: () => true, inflate: false }), parseBody];
   for (const name of ['validate', 'mutate'] as const) {
     app.post(PATHS[name], json, handler(answers[name], metrics, logger));
     app.all(

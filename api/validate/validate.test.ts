@@ -19,6 +19,8 @@ const violation = <K extends Kind>(kind: K, name: string, change: Change<K>, exp
 const inForce = (): ResourceByKind['Agreement'] => ({ ...sample('Agreement'), status: { state: 'InForce' } });
 
 const violations = [
+  violation('Workload', 'a template that is too deep', (w) => Object.assign(w.spec.template.spec, { a: JSON.parse('['.repeat(1_500) + ']'.repeat(1_500)) as unknown }), { path: 'spec', message: 'has more than 64 maps and lists within one another' }),
+  violation('Workload', 'a template of countless values', (w) => Object.assign(w.spec.template.spec, { tolerations: Array<object>(100_001).fill({}) }), { path: 'spec', message: 'has more than 100000 values' }),
   violation('EncCluster', 'two validators', (c) => (c.spec.validators.size = 2), { path: 'spec.validators.size', value: 2 }),
   violation('EncCluster', 'more endpoints than validators', (c) => ((c.spec.validators.size = 1), c.spec.validators.endpoints.push('http://b:1')), {
     path: 'spec.validators.endpoints',

@@ -2,6 +2,7 @@
 import type { FieldError } from '../fieldError.js';
 import type { Resource, ResourceByKind } from '../index.js';
 import type { Kind } from '../labels.js';
+import { bulkErrors } from './bulkErrors.js';
 import { validateDispute, validateProposal } from './signedObjects.js';
 import { validateAgreement } from './validateAgreement.js';
 import { validateBisoPolicy } from './validateBisoPolicy.js';
@@ -21,7 +22,11 @@ const validators: { [K in Kind]: (object: ResourceByKind[K], old?: ResourceByKin
   Dispute: validateDispute,
 };
 
+/** Their schemas leave members open. */
+const OPEN: readonly Kind[] = ['Workload', 'Proposal', 'Dispute'];
+
 /** Everything that is wrong with an object of any of the kinds; empty when nothing is. */
 export function validateResource<R extends Resource>(object: R, old?: R): FieldError[] {
-  return (validators[object.kind] as (object: R, old?: R) => FieldError[])(object, old);
+  const bulk = OPEN.includes(object.kind) ? bulkErrors(object.spec) : [];
+  return bulk.length > 0 ? bulk : (validators[object.kind] as (object: R, old?: R) => FieldError[])(object, old);
 }

@@ -1,6 +1,6 @@
 // Which pods serve the Services whose calls the chain shares: watches Services, and pods in the namespaces of those alone.
-import { askedOf, isAsking } from '../mesh/askedOf.js';
-import { isPausing, MOST_ENDPOINTS, podEndpoints } from '../mesh/podEndpoints.js';
+import { askedOf, isAsking, MOST_ENDPOINTS } from '../mesh/askedOf.js';
+import { isPausing, podEndpoints } from '../mesh/podEndpoints.js';
 import { Informer } from '../../kube/informer.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
 import { RESOURCES, within, type Pod, type Service } from '../../kube/kubeObject.js';

@@ -15,6 +15,8 @@ describe('a Service that asks the chain to share its calls', () => {
     ['what a Service cannot select by', service('app in (api)'), 'BadSelector', '"app in (api)"'],
     ['a label that is none', service('app=a b'), 'BadSelector', '"app=a b"'],
     ['a selector of Kubernetes too', service('app=api', undefined, { selector: { app: 'api' } }), 'TwoSelectors', 'spec.selector is set'],
+    ['too many labels', service(Array.from({ length: 129 }, (_, index) => `l${index}=a`).join(',')), 'BadSelector', 'more than 128 labels'],
+    ['too many ports', service('app=api', Array.from({ length: 257 }, (_, index) => ({ port: index + 1 }))), 'TooMany', 'has 257 ports'],
     ['no ports', service('app=api', []), 'BadPort', 'spec.ports is empty'],
   ])('is told of %s', (_name, object, code, message) => {
     expect(askedOf(object)).toEqual({ fault: { code, message: expect.stringContaining(message) as string } });

@@ -1,4 +1,5 @@
 // What a Service asks of the chain by its annotation, and what of it cannot be, with the field and the cure. Pure.
+import { showValue } from '../../api/fieldError.js';
 import { ENDPOINTS_ANNOTATION } from '../../api/labels.js';
 import { isLabelKey, isLabelValue } from '../../api/validate/labelSyntax.js';
 import type { Service } from '../../kube/kubeObject.js';
@@ -10,6 +11,10 @@ export interface Fault {
 export type Asked = { pods: Readonly<Record<string, string>> } | { ledger: true } | { fault: Fault };
 
 export const FIELD = `metadata.annotations[${ENDPOINTS_ANNOTATION}]`;
+/** What the ledger takes of one service. */
+export const MOST_ENDPOINTS = 256;
+/** Each is compared with every pod of the namespace. */
+const MOST_LABELS = 128;
 
 export const isAsking = ({ metadata }: Pick<Service, 'metadata'>): boolean => metadata.annotations?.[ENDPOINTS_ANNOTATION] !== undefined;
 
@@ -27,8 +32,11 @@ export function askedOf({ metadata, spec }: Service): Asked | undefined {
   const fault = (code: string, message: string) => ({ fault: { code, message } });
   if (spec.selector && Object.keys(spec.selector).length > 0)
     return fault('TwoSelectors', `spec.selector is set, by which Kubernetes gives calls to every ready pod itself: remove it, for ${FIELD} names the pods, or remove the annotation`);
-  if ((spec.ports ?? []).length === 0) return fault('BadPort', 'spec.ports is empty: name the ports that the pods serve');
+  const ports = (spec.ports ?? []).length;
+  if (ports === 0) return fault('BadPort', 'spec.ports is empty: name the ports that the pods serve');
+  if (ports > MOST_ENDPOINTS) return fault('TooMany', `spec.ports has ${ports} ports: the chain shares the calls of at most ${MOST_ENDPOINTS}; have several Services`);
   if (text === 'ledger') return { ledger: true };
+  if (text.split(',').length > MOST_LABELS) return fault('BadSelector', `${FIELD} names more than ${MOST_LABELS} labels: give its pods a label of their own, and name that`);
   const pods = labelsIn(text);
-  return pods ? { pods } : fault('BadSelector', `${FIELD} is ${JSON.stringify(text)}: give the labels of its pods, as app=api,tier=web`);
+  return pods ? { pods } : fault('BadSelector', `${FIELD} is ${showValue(text)}: give the labels of its pods, as app=api,tier=web`);
 }

@@ -36,11 +36,10 @@ export interface EndpointSlice extends KubeObject {
 /** namespace/name of the Service that the slice is of. */
 export const serviceOfSlice = ({ metadata: { namespace, labels } }: EndpointSlice): string => `${namespace}/${labels?.['kubernetes.io/service-name']}`;
 
-const portNames = ({ ports }: EndpointSlice) => (ports ?? []).map(({ name, port }) => `${name}:${port}`);
 export const placeOf = ({ servicePort: { name = '' }, port, address }: Pick<Target, 'servicePort' | 'port' | 'address'>): string => `${name}:${port} ${address}`;
-/** Where calls go by these slices, as placeOf() says it. */
+/** Where calls go by these slices, as placeOf() says it. Those of slicesOf() have one port, and one address for each endpoint; anybody can label others as theirs. */
 export const placesIn = (slices: readonly EndpointSlice[]): Set<string> =>
-  new Set(slices.flatMap((slice) => portNames(slice).flatMap((port) => (slice.endpoints ?? []).flatMap(({ addresses }) => addresses.map((address) => `${port} ${address}`)))));
+  new Set(slices.flatMap(({ ports, endpoints }) => (ports?.length === 1 ? (endpoints ?? []).map(({ addresses }) => `${ports[0]!.name}:${ports[0]!.port} ${addresses[0]}`) : [])));
 
 function emptySlice(service: Service, addressType: EndpointSlice['addressType'], port: SlicePort): EndpointSlice {
   const { name, namespace, uid } = service.metadata;

@@ -2,7 +2,8 @@
 import { isIPv6 } from 'node:net';
 import { RUNTIME_LABELS } from '../../api/labels.js';
 import { isReady, type Pod, type Service, type ServicePort } from '../../kube/kubeObject.js';
-import type { Fault } from './askedOf.js';
+import { selecting } from '../../policy/labelSelector.js';
+import { MOST_ENDPOINTS, type Fault } from './askedOf.js';
 
 export interface PodEndpoint {
   /** As the ledger knows it. */
@@ -28,19 +29,24 @@ export const isLeaving = (pod: Pod): boolean => answers(pod) && pod.metadata.del
 /** Not ready, and perhaps so again in a moment: its address stays its own while it runs. */
 export const isPausing = (pod: Pod): boolean => !isReady(pod) && isConnected(pod) && pod.metadata.deletionTimestamp === undefined && pod.status?.phase === 'Running';
 
-const isMatched = ({ metadata: { labels = {} } }: Pod, wanted: Readonly<Record<string, string>>) => Object.entries(wanted).every(([key, value]) => labels[key] === value);
-
 /** What the agent speaks to find whether a pod answers: HTTP where the port says so, as appProtocol or by its name. */
 function schemeOf({ appProtocol, name = '' }: ServicePort): string {
   return /^(https?)(-|$)/.exec(appProtocol ?? name)?.[1] ?? 'tcp';
 }
 
+/** A pod can have thousands, and each port of each Service asks for them. */
+const namedPortsOf = new WeakMap<Pod['spec'], Map<string, number>>();
+
 /** Named ports of its containers, those of sidecars too. */
 function namedPorts({ spec }: Pod): Map<string, number> {
+  const known = namedPortsOf.get(spec);
+  if (known) return known;
   const { containers = [], initContainers = [] } = spec as { containers?: Container[]; initContainers?: Container[] };
   const running = [...containers, ...initContainers.filter(({ restartPolicy }) => restartPolicy === 'Always')];
   const ports = running.flatMap((container) => container.ports ?? []).filter(({ name, protocol = 'TCP' }) => name !== undefined && protocol === 'TCP');
-  return new Map(ports.map(({ name, containerPort }) => [name!, containerPort]));
+  const named = new Map(ports.map(({ name, containerPort }) => [name!, containerPort]));
+  namedPortsOf.set(spec, named);
+  return named;
 }
 
 function addressesOf({ status }: Pod, { spec: { ipFamilies } }: Service): string[] {
@@ -53,18 +59,18 @@ const numberOf = ({ port, targetPort = port }: ServicePort, pod: Pod): number | 
 
 const isTcp = ({ protocol = 'TCP' }: ServicePort) => protocol === 'TCP';
 
+const MOST_NAMED = 16;
+
 function faultOf(servicePort: ServicePort, pods: readonly Pod[]): string | undefined {
   if (!isTcp(servicePort)) return `protocol is ${servicePort.protocol}: the chain shares TCP calls alone; give this port a Service of its own, with spec.selector`;
   const lacking = pods.find((pod) => numberOf(servicePort, pod) === undefined);
-  return lacking && `targetPort is "${servicePort.targetPort}", which no container of pod ${lacking.metadata.name} names: use ${[...namedPorts(lacking).keys(), 'the number of its port'].join(', ')}`;
+  return lacking && `targetPort is "${servicePort.targetPort}", which no container of pod ${lacking.metadata.name} names: use ${[...[...namedPorts(lacking).keys()].slice(0, MOST_NAMED), 'the number of its port'].join(', ')}`;
 }
-
-/** What the ledger takes of one service. */
-export const MOST_ENDPOINTS = 256;
 
 /** Of the pods of the Service's namespace, those that have the labels and are meant. */
 export function podEndpoints(service: Service, labels: Readonly<Record<string, string>>, pods: readonly Pod[], isMeant = isServing): { endpoints: PodEndpoint[]; faults: Fault[] } {
-  const serving = pods.filter((pod) => isMatched(pod, labels) && isMeant(pod)).toSorted((a, b) => (a.metadata.name < b.metadata.name ? -1 : 1));
+  const isMatched = selecting({ matchLabels: labels });
+  const serving = pods.filter((pod) => isMatched(pod.metadata.labels ?? {}) && isMeant(pod)).toSorted((a, b) => (a.metadata.name < b.metadata.name ? -1 : 1));
   const { ports = [] } = service.spec;
   const faults = ports.flatMap((servicePort, index) => {
     const fault = faultOf(servicePort, serving);

@@ -14,6 +14,7 @@ describe('usageIn', () => {
     ['containers, where the pod says zero', pod({ memory: { workingSetBytes: 0 }, containers: [{ memory: { workingSetBytes: 3 } }] }), { memoryPeak: 3 }],
     ['nothing at all', pod({}), undefined],
     ['figures that are none', pod({ cpu: { usageCoreNanoSeconds: -1 }, memory: { workingSetBytes: Number.NaN } }), undefined],
+    ['sums that no receipt can hold', pod({ containers: [{ memory: { workingSetBytes: 2 ** 52 } }, { memory: { workingSetBytes: 2 ** 52 } }], network: { rxBytes: 2 ** 52, txBytes: 2 ** 52 } }), undefined],
     ['no pods', {}, undefined],
   ])('%s', (_what, summary, usage) => expect(usageIn(summary).get('u1')).toEqual(usage));
 

@@ -15,20 +15,21 @@ type PodStats = NonNullable<StatsSummary['pods']>[number];
 
 const whole = (value: number | undefined): number | undefined =>
   typeof value === 'number' && Number.isFinite(value) && value >= 0 && value <= Number.MAX_SAFE_INTEGER ? Math.floor(value) : undefined;
+const sumOf = (parts: readonly number[]) => whole(parts.reduce((a, b) => a + b, 0));
 
 /** The pod's own figure, else the sum of its containers'. What runs uses some of both: a zero is what a kubelet says of a cgroup that it does not read. */
 function ofPod(pod: PodStats, figure: (part: Pick<PodStats, 'cpu' | 'memory'>) => number | undefined): number | undefined {
   const own = whole(figure(pod));
   if (own) return own;
   const parts = (pod.containers ?? []).flatMap((container) => whole(figure(container)) ?? []);
-  return parts.reduce((a, b) => a + b, 0) || undefined;
+  return sumOf(parts) || undefined;
 }
 
 function networkBytes({ network }: PodStats): number | undefined {
   if (!network) return undefined;
   const interfaces = network.interfaces ?? [network];
   const parts = interfaces.flatMap(({ rxBytes, txBytes }) => [whole(rxBytes), whole(txBytes)]).filter((bytes) => bytes !== undefined);
-  return parts.length > 0 ? parts.reduce((a, b) => a + b, 0) : undefined;
+  return parts.length > 0 ? sumOf(parts) : undefined;
 }
 
 /** By pod uid. Storage operations are not in the summary (see storageOperations.ts); memory is of the moment, not the peak. */

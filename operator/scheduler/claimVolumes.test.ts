@@ -28,6 +28,7 @@ describe('where volumes can be used', () => {
     'persistentvolumeclaims/later': { spec: { storageClassName: 'waits' } },
     'persistentvolumeclaims/now': { spec: { storageClassName: 'immediate' } },
     'persistentvolumeclaims/by-hand': { spec: { storageClassName: '' } },
+    'persistentvolumeclaims/choosy': { spec: { storageClassName: 'waits', selector: { matchExpressions: [{ key: 'a', operator: 'NotIn', values: Array<string>(129).fill('b') }] } } },
     'persistentvolumes/pv-a': { spec: { nodeAffinity: { required: { nodeSelectorTerms: [inZone('a')] } } } },
     'persistentvolumes/nfs': { spec: {} },
     'storageclasses/waits': { volumeBindingMode: 'WaitForFirstConsumer', allowedTopologies: [{ matchLabelExpressions: [{ key: ZONE, values: ['b'] }] }] },
@@ -52,6 +53,10 @@ describe('where volumes can be used', () => {
     expect(look.mock.calls).toHaveLength(2);
     await expect(ask(...Array.from({ length: 129 }, (_, index) => claim(`c${index}`)))).rejects.toMatchObject({ code: 'VolumePending', message: expect.stringContaining('names 129 PersistentVolumeClaims') as string });
     expect(look.mock.calls).toHaveLength(2);
+  });
+
+  it('is not sought for a claim that would take long to compare with each volume', async () => {
+    await expect(asked('choosy')).rejects.toMatchObject({ code: 'VolumePending', message: expect.stringContaining('more than 128 labels') as string });
   });
 
   it.each(['now', 'by-hand'])('is not known of a claim that nobody has made a volume for (%s)', async (name) => {

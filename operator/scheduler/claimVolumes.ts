@@ -1,5 +1,6 @@
 // What a pod's scheduler owes its volumes (kube-scheduler's VolumeBinding): to know which nodes can use them, and to say for which node those are to be made that wait for their first consumer.
 import { setTimeout as sleep } from 'node:timers/promises';
+import { sizeOfSelector } from '../../policy/pod/constraintCost.js';
 import { nodeTerms } from '../../policy/pod/podFacts.js';
 import type { NodeTerms } from '../../policy/types.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
@@ -10,6 +11,8 @@ import { freeVolumes, isReachedFrom, NO_PROVISIONER, nodesWithAll, shareOut, ter
 const SELECTED_NODE = 'volume.kubernetes.io/selected-node';
 const BOUND_TRIES = 30;
 const BOUND_EVERY_MS = 100;
+/** Of one claim: each is compared with every free volume. */
+const MOST_WANTED = 128;
 
 interface StorageClass extends KubeObject {
   provisioner?: string;
@@ -54,6 +57,9 @@ async function claimAt(api: Pick<KubeApi, 'get'>, path: string, madeFor: string 
   if (deletionTimestamp !== undefined) throw new VolumePending(`PersistentVolumeClaim ${name} is being deleted, which lasts until no other pod uses it; then it has to be made anew`);
   // A StatefulSet's pod has the name of the one before, whose claim may still be there.
   if (madeFor !== undefined && !ownerReferences.some(({ uid }) => uid === madeFor)) throw new VolumePending(`PersistentVolumeClaim ${name} was made for another pod: Kubernetes makes one for this pod when that is gone`);
+  const { volumeName, selector, accessModes = [] } = claim.spec ?? {};
+  if (!volumeName && sizeOfSelector(selector) + accessModes.length > MOST_WANTED)
+    throw new VolumePending(`PersistentVolumeClaim ${name} names more than ${MOST_WANTED} labels, values and access modes: give the volumes that are meant a label of their own, and name that`);
   return claim;
 }
 

@@ -6,7 +6,9 @@ const MOST = { pods: 128, nodes: 1_024 };
 
 const sum = (amounts: readonly number[]): number => amounts.reduce((a, b) => a + b, 0);
 const valuesIn = (requirements: readonly { values?: readonly string[] }[] = []): number => sum(requirements.map(({ values = [] }) => Math.max(1, values.length)));
-const ofPods = ({ labelSelector }: PodTermLike | SpreadLike): number => 1 + Object.keys(labelSelector?.matchLabels ?? {}).length + valuesIn(labelSelector?.matchExpressions);
+/** Labels and values that it names. */
+export const sizeOfSelector = (selector: PodTermLike['labelSelector']): number => Object.keys(selector?.matchLabels ?? {}).length + valuesIn(selector?.matchExpressions);
+const ofPods = ({ labelSelector }: PodTermLike | SpreadLike): number => 1 + sizeOfSelector(labelSelector);
 const ofNodes = ({ matchExpressions, matchFields }: NodeSelectorTermLike): number => 1 + valuesIn(matchExpressions) + valuesIn(matchFields);
 
 const podTerms = ({ requiredDuringSchedulingIgnoredDuringExecution: required = [], preferredDuringSchedulingIgnoredDuringExecution: preferred = [] }: PodAffinityLike = {}): PodTermLike[] => [

@@ -138,6 +138,7 @@ const labelled = (count: number) => ({ labels: Object.fromEntries(many(count).ma
 it.each<[says: string, beyond: PodLike, within: PodLike]>([
   ['it has 65 containers', { spec: { containers: many(33), initContainers: many(32) } }, { spec: { containers: many(64) } }],
   ['spec.securityContext has 300030 characters', { spec: { securityContext: { seLinuxOptions: { type: 'x'.repeat(300_000) } } } }, { spec: { securityContext: { seLinuxOptions: { type: 'x' } } } }],
+  ['spec.tolerations has 129 entries', { spec: { tolerations: many(129).map(({ name }) => ({ key: name })) } }, { spec: { tolerations: many(128).map(({ name }) => ({ key: name })) } }],
   ['pod.labels has 257 entries', { metadata: labelled(257) }, { metadata: labelled(256) }],
   ['pod.labels has a text of 318 characters', { metadata: { labels: { ['k'.repeat(318)]: '' } } }, { metadata: { labels: { ['k'.repeat(317)]: 'v'.repeat(63) } } }],
   ['pod.containers.name has a text of 254 characters', { spec: { containers: [{ name: 'n'.repeat(254) }] } }, { spec: { containers: [{ name: 'n'.repeat(253) }] } }],

@@ -8,6 +8,7 @@ import type { PodLike } from './podLike.js';
 import { QuantityError } from './quantity.js';
 
 const MOST_CONTAINERS = BOUNDS['pod']!.fields!['containers']!.length;
+const MOST_TOLERATIONS = 128;
 /** Characters. Every container inherits it. */
 const LONGEST_SECURITY = 32 * 1024;
 
@@ -15,6 +16,8 @@ const LONGEST_SECURITY = 32 * 1024;
 function excess({ spec = {} }: PodLike): Violation | undefined {
   const containers = containersOf(spec).length;
   if (containers > MOST_CONTAINERS) return guard('TooManyContainers', `it has ${containers} containers; at most ${MOST_CONTAINERS} are judged`, 'divide the pod');
+  const tolerations = spec.tolerations?.length ?? 0;
+  if (tolerations > MOST_TOLERATIONS) return guard('TooLarge', `spec.tolerations has ${tolerations} entries; at most ${MOST_TOLERATIONS} are recorded`, 'name fewer');
   const security = JSON.stringify(spec.securityContext ?? {}).length;
   if (security > LONGEST_SECURITY) return guard('TooLarge', `spec.securityContext has ${security} characters; at most ${LONGEST_SECURITY} are read`, 'shorten it');
   const costly = costlyConstraints(spec);

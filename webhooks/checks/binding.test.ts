@@ -52,6 +52,15 @@ describe('checkBinding', () => {
   });
 
   it.each([
+    ['alice', 'tier', ['BindingChangesPod']],
+    ['alice', 'topology.kubernetes.io/zone', []],
+    ['operator', 'tier', []],
+  ])('lets %s set the label %s, by which a rule may select: %j', async (user, label, codes) => {
+    const labelled = binding('eu-1', { uid: 'pod-uid', name: 'cart', labels: { [label]: 'a' } });
+    expect((await checkBinding(request(labelled, { user }), placed()))!.guards.map(({ name }) => name)).toEqual(codes);
+  });
+
+  it.each([
     ['a container’s AppArmor profile', 'container.apparmor.security.beta.kubernetes.io/main', ['BindingChangesPod']],
     ['the mark of a mirror pod', 'kubernetes.io/config.mirror', ['BindingChangesPod']],
     ['where its node stands', 'topology.kubernetes.io/zone', []],

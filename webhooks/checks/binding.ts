@@ -41,11 +41,14 @@ interface Binding {
 /** Annotations that the kubelet obeys: a container's AppArmor profile, and that a pod is but a static one's mirror. The API server lets nobody change them, except by a Binding. */
 const KUBELETS = /^(container\.apparmor\.security\.beta\.kubernetes\.io\/|kubernetes\.io\/config\.)/;
 
-/** What a Binding would write onto the pod that is not its to write; the node's region, which is enforced by, is the operator's. */
+/** The API server puts the node's own into every Binding (admission plugin PodTopologyLabels). */
+const TOPOLOGY = ['topology.kubernetes.io/region', 'topology.kubernetes.io/zone'];
+
+/** What a Binding would write onto the pod that is not its to write. Policies select by any label; the operator's has the node's region, and what the cluster's own admission adds. */
 function carriedOf({ labels = {}, annotations = {} }: NonNullable<Binding['metadata']>, byOperator: boolean): string | undefined {
-  const allowed = (key: string) => byOperator && key === RUNTIME_LABELS.region;
   const guarded = (key: string) => key.startsWith(`${GROUP}/`) || key.startsWith(`runtime.${GROUP}/`) || KUBELETS.test(key);
-  return [...Object.keys(labels).filter((key) => !allowed(key)), ...Object.keys(annotations)].find(guarded);
+  const allowed = (key: string) => (byOperator ? key === RUNTIME_LABELS.region || !guarded(key) : TOPOLOGY.includes(key));
+  return Object.keys(labels).find((key) => !allowed(key)) ?? Object.keys(annotations).find(guarded);
 }
 
 /** The API server writes them onto the pod without a look at their size: one that is filled by them could neither be cut off nor asked to end (podSize.ts). */

@@ -1,8 +1,6 @@
 // Which folders of a node a PersistentVolume may be: those where provisioners make volumes, and none that the node itself lives by.
 import { expect, it } from 'vitest';
-import { REACHING_PATH } from './hostVolume.js';
-
-const reaches = (path: string) => new RegExp(REACHING_PATH).test(path);
+import { isReaching as reaches } from './hostVolume.js';
 
 it.each([
   ...['/', '//', '.', '/var', '/var/lib/', '/opt', '/var/lib/rancher/k3s', '/data/../etc', '..'],
@@ -19,3 +17,5 @@ it.each(['/opt/local-path-provisioner/pvc-1', '/var/local-path-provisioner/pvc-1
   '%s does not',
   (path) => expect(reaches(path)).toBe(false),
 );
+
+it('does not search a path that is longer than the kernel takes', () => expect(reaches(`/data${'/.'.repeat(3_000)}/x`)).toBe(true));

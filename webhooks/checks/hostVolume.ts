@@ -24,6 +24,9 @@ const oneOf = (folders: readonly string[]) => `${FROM}(?:${folders.map((folder) 
 
 /** Of paths that lead there, or are above it. In the syntax that CEL and JavaScript share: the API server asks about no other volume, so that no provisioner waits for an answer. */
 export const REACHING_PATH = ['^[./]*$', '(?:^|/)[.][.](?:/|$)', `${oneOf([...new Set(REACHING.flatMap(above))])}[./]*$`, `${oneOf(REACHING)}(?:/|$)`].join('|');
+/** PATH_MAX. JavaScript takes the square of a path's length to test it. */
+const LONGEST_PATH = 4_096;
+export const isReaching = (path: string): boolean => path.length > LONGEST_PATH || new RegExp(REACHING_PATH).test(path);
 
 interface Volume {
   hostPath?: { path?: string };
@@ -38,7 +41,7 @@ function guardsOf({ object, oldObject }: AdmissionRequest, context: CheckContext
   const volume = volumeOf(object);
   const path = pathOf(volume);
   const claimant = volume.claimRef?.namespace;
-  if (path === undefined || !new RegExp(REACHING_PATH).test(path)) return [];
+  if (path === undefined || !isReaching(path)) return [];
   if (oldObject !== null && volumeOf(oldObject).claimRef?.namespace === claimant) return [];
   const message = `${path} of a node reaches into the pods that were placed there under a verdict`;
   // Of the pod that mounts it, nobody would see that it has the node.

@@ -1,7 +1,9 @@
 // A namespace may come under enforcement; it does not leave it.
 import { describe, expect, it } from 'vitest';
 import { LABELS } from '../../api/labels.js';
+import { admissionFacts } from '../../chain/ledger/admission/admissionShapes.js';
 import { clusterSpec, ENFORCED, resourceRequest, testContext, testRequest } from '../testing/samples.js';
+import { checkEviction } from './eviction.js';
 import { warnOfSelected } from './freedNamespaces.js';
 import { checkNamespace, warnOfEnforcement } from './namespace.js';
 
@@ -18,6 +20,7 @@ const update = (before: Record<string, string> | null, after: Record<string, str
   });
 
 const by = (user: string, request: ReturnType<typeof update>) => ({ ...request, user });
+const filled = (count: number) => ({ ...ENFORCED, ...Object.fromEntries(Array.from({ length: count }, (_, index) => [`l${index}`, ''])) });
 
 describe('checkNamespace', () => {
   it.each<[string, ReturnType<typeof update>, string[] | null]>([
@@ -33,11 +36,20 @@ describe('checkNamespace', () => {
     ['put back under enforcement by the operator', by('operator', update({}, ENFORCED)), []],
     ['labelled by whoever has the operator’s token', by('operator', update({ 'pod-security.kubernetes.io/enforce': 'restricted' }, {})), ['OperatorElsewhere']],
     ['enforced, though its pods are never asked about', update({}, ENFORCED, 'network-plugin'), ['HostNamespace']],
+    ['given more labels than a verdict records', update(ENFORCED, filled(256)), ['TooLarge']],
+    ['enforced with so many', update({}, filled(256), 'network-plugin'), ['TooLarge', 'HostNamespace']],
+    ['rid of some of too many', update(filled(300), filled(280)), null],
     ['exempt by name', update(ENFORCED, {}, 'kube-system'), null],
   ])('%s', async (_name, request, guards) => {
     const facts = await checkNamespace(request, testContext());
     expect(facts && facts.guards.map(({ name }) => name)).toEqual(guards);
+    if (facts) expect(() => admissionFacts(facts, 'facts')).not.toThrow();
   });
+});
+
+it('records an eviction from a namespace with too many labels, by those that enforce it', async () => {
+  const context = { ...testContext(), namespaceLabels: () => Promise.resolve(filled(300)) };
+  expect((await checkEviction(testRequest(), context))!.namespace.labels).toEqual(ENFORCED);
 });
 
 describe('warnOfEnforcement', () => {

@@ -1,12 +1,14 @@
 // Namespaces: one that is enforced cannot be relabelled out of enforcement, nor out of what policies, rules and agreements say of it.
 import { LABELS } from '../../api/labels.js';
 import { enforcingCluster } from '../../policy/enforcingCluster.js';
+import { MOST_LABELS } from '../../policy/expressionVariables.js';
 import { lawsEscaped } from '../../policy/namespaceLaws.js';
 import type { PolicySet, Violation } from '../../policy/types.js';
 import { guard } from '../../policy/violation.js';
 import { factsOf, type Check, type Warn } from './check.js';
 import { holdsNobodyUp } from './enforcement.js';
 import { operatorElsewhere } from './operatorsWork.js';
+import { recordedLabels } from './outside.js';
 
 interface Labelled {
   metadata?: { uid?: string; labels?: Record<string, string> };
@@ -45,6 +47,13 @@ function operatorsGuards(set: PolicySet, name: string, before: State, after: Sta
   return [operatorElsewhere(`the operator's account changes labels of namespace ${name} that bring it under nothing`)];
 }
 
+/** Every verdict on its pods records them all. One that has too many can get rid of them. */
+function labelGuards(name: string, before: State, after: State): Violation[] {
+  const count = Object.keys(after.labels).length;
+  if (after.by === null || count <= Math.max(MOST_LABELS, before.by === null ? 0 : Object.keys(before.labels).length)) return [];
+  return [guard('TooLarge', `namespace ${name} would have ${count} labels; at most ${MOST_LABELS} of one that is enforced are recorded`, 'give it fewer')];
+}
+
 /** Its pods are never asked about, so that they wait for nobody. */
 export const hostNamespace = (names: string): Violation =>
   guard('HostNamespace', `pods of ${names} are let in without a verdict (--host-namespaces), and would be removed for want of one`, 'enforce other namespaces; or take it off that list first');
@@ -54,11 +63,11 @@ export const checkNamespace: Check = async (request, context) => {
   const set = context.client.policySet();
   const name = request.name || request.object?.metadata?.name || '';
   const [before, after] = [stateOf(set, name, request.oldObject), stateOf(set, name, request.object)];
-  const guards = (request.user === context.operatorUser ? operatorsGuards : guardsOf)(set, name, before, after);
+  const guards = request.user === context.operatorUser ? operatorsGuards(set, name, before, after) : [...guardsOf(set, name, before, after), ...labelGuards(name, before, after)];
   if (before.by === after.by && guards.length === 0) return null;
   if (after.by !== null && holdsNobodyUp(name, context)) guards.push(hostNamespace(name));
   return factsOf(request, context, {
-    namespace: { name, labels: after.labels },
+    namespace: { name, labels: recordedLabels(after.labels, context) },
     object: { kind: 'Namespace', namespace: '', name, uid: request.object?.metadata?.uid ?? '', specHash: '' },
     guards,
   });

@@ -1,6 +1,7 @@
 // What is asked where nothing is enforced: that pods stay out of the nodes that enforced ones run on; and of the control plane's own ground, a receipt of who reaches in.
 import { EXEMPT_NAMESPACES, SYSTEM_NAMESPACE } from '../../api/labels.js';
 import { compilePolicySet } from '../../policy/compiledPolicySet.js';
+import { MOST_LABELS } from '../../policy/expressionVariables.js';
 import { hostAccessGuards } from '../../policy/pod/hostAccess.js';
 import type { AdmissionFacts, Violation } from '../../policy/types.js';
 import { guard } from '../../policy/violation.js';
@@ -8,6 +9,8 @@ import type { AdmissionRequest } from '../admission/review.js';
 import { factsOf, type CheckContext } from './check.js';
 import { holdsNobodyUp } from './enforcement.js';
 import { podObjectOf, podOf } from './podObject.js';
+
+type Labels = Record<string, string>;
 
 /** Told, and let through. */
 export const noted = (violation: Violation): Violation => ({ ...violation, cure: '', action: 'audit' });
@@ -19,12 +22,16 @@ export const nothingToReach = ({ client }: CheckContext) => client.policySet().c
 const isRefused = (namespace: string, context: CheckContext) => namespace === SYSTEM_NAMESPACE || !holdsNobodyUp(namespace, context);
 
 /** Those by which it could be enforced: anybody may write more labels than a record holds, and then there would be none. */
-async function labelsOutside(namespace: string, { client, namespaceLabels }: CheckContext): Promise<Record<string, string>> {
-  if (EXEMPT_NAMESPACES.includes(namespace)) return {};
+function enforcingLabels(labels: Labels, { client }: CheckContext): Labels {
   const selectors = compilePolicySet(client.policySet()).clusters.map(({ spec }) => spec.enforcedNamespaceSelector);
   const keys = new Set(selectors.flatMap(({ matchLabels = {}, matchExpressions = [] }) => [...Object.keys(matchLabels), ...matchExpressions.map(({ key }) => key)]));
-  return Object.fromEntries(Object.entries(await namespaceLabels(namespace)).filter(([key]) => keys.has(key)));
+  return Object.fromEntries(Object.entries(labels).filter(([key]) => keys.has(key)));
 }
+
+const labelsOutside = async (namespace: string, context: CheckContext) => (EXEMPT_NAMESPACES.includes(namespace) ? {} : enforcingLabels(await context.namespaceLabels(namespace), context));
+
+/** Of a namespace, for a request that no policy is asked about. */
+export const recordedLabels = (labels: Labels, context: CheckContext): Labels => (Object.keys(labels).length > MOST_LABELS ? enforcingLabels(labels, context) : labels);
 
 /** A pod that is made, or is another than before; `refused`: what is wrong with it wherever it is. */
 export async function podOutside(request: AdmissionRequest, context: CheckContext, refused: readonly Violation[] = []): Promise<AdmissionFacts | null> {

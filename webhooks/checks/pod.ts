@@ -2,8 +2,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import { ANNOTATIONS, LABELS, SCHEDULER_NAME } from '../../api/labels.js';
 import { isLabelValue } from '../../api/validate/labelSyntax.js';
-import { stateKeys, type WorkloadRecord } from '../../chain/types.js';
+import { stateKeys, type AdmissionRecord, type WorkloadRecord } from '../../chain/types.js';
 import { evaluate } from '../../policy/evaluate.js';
+import { MOST_LABELS } from '../../policy/expressionVariables.js';
 import { dataFactsFrom } from '../../policy/pod/dataFacts.js';
 import { creationGuards, ephemeralContainerGuard, updateGuards } from '../../policy/pod/podGuards.js';
 import type { PodLike } from '../../policy/pod/podLike.js';
@@ -100,21 +101,37 @@ async function createdPod(request: AdmissionRequest, context: CheckContext): Pro
   });
 }
 
+/** What the pod was judged by, for its Workload may be another by now, or gone. Until a block has that verdict, what it would be judged by now. */
+async function admittedAs(request: AdmissionRequest, context: CheckContext): Promise<Partial<AdmissionFacts> & Pick<AdmissionFacts, 'pod' | 'data' | 'guards'>> {
+  const pod = (request.oldObject ?? {}) as PodLike;
+  const uid = request.oldObject?.metadata?.uid;
+  const admission = uid ? (await context.client.getState<AdmissionRecord>(stateKeys.admission(uid))).value : undefined;
+  if (admission) return admission.facts;
+  const [identity, read] = [await identityOf(request, pod, context), readPod(pod)];
+  // One that has no data and names no Workload was never admitted, and is removed whatever its labels are.
+  return { ...identity, operation: 'CREATE', pod: read.pod, guards: [...identity.guards.filter(({ name }) => name === 'UnknownWorkload'), ...read.guards] };
+}
+
+/** Its Binding and the operator add a few labels to a pod's own. With more than these it came past admission, and may get rid of them unjudged. */
+const PAST_ADMISSION = 2 * MOST_LABELS;
+
 /** Rules that refuse are not enforced on what runs: a pod that they would refuse with its new labels must not get them later. */
 async function relabelGuards(request: AdmissionRequest, context: CheckContext): Promise<Violation[]> {
-  const [pod, before] = [podOf(request), (request.oldObject as PodLike | null)?.metadata?.labels ?? {}];
-  if (request.user === context.operatorUser || isDeepStrictEqual(before, pod.metadata?.labels ?? {})) return [];
+  const [before, after] = [request.oldObject, request.object].map((one) => one?.metadata?.labels ?? {}) as [PodFacts['labels'], PodFacts['labels']];
+  if (request.user === context.operatorUser || isDeepStrictEqual(before, after)) return [];
   const enforcement = await enforcementOf(request.namespace, context);
   if (!enforcement) return [];
-  const { pod: read, guards } = readPod(pod);
-  // Of too many, fewer are always right.
-  if (!read) return Object.entries(pod.metadata?.labels ?? {}).every(([key, value]) => before[key] === value) ? [] : guards;
-  const { workload, data } = await identityOf(request, pod, context);
+  const count = Object.keys(after).length;
+  const isAdding = Object.entries(after).some(([key, value]) => before[key] !== value);
+  if (isAdding && count > MOST_LABELS) return [guard('TooLarge', `the pod would have ${count} labels; at most ${MOST_LABELS} are judged`, 'give it fewer')];
+  if (count > PAST_ADMISSION) return [];
+  const { pod, guards, ...admitted } = await admittedAs(request, context);
+  if (!pod || !admitted.data) return guards;
   const refusals = (labels: PodFacts['labels']) =>
-    evaluate(context.client.policySet(), factsOf(request, context, { ...enforcement, object: podObjectOf(request), workload, data, pod: { ...read, labels } }))
+    evaluate(context.client.policySet(), factsOf(request, context, { ...admitted, ...enforcement, time: context.now(), object: podObjectOf(request), pod: { ...pod, labels } }))
       .violations.filter(({ kind, action }) => kind === 'BisoPolicy' && action === 'reject_workload');
-  const known = refusals(before);
-  return refusals(read.labels).filter(({ name, rule }) => !known.some((one) => one.name === name && one.rule === rule));
+  const known = refusals(Object.keys(before).length > PAST_ADMISSION ? pod.labels : before);
+  return refusals(after).filter(({ name, rule }) => !known.some((one) => one.name === name && one.rule === rule));
 }
 
 async function changeGuards(request: AdmissionRequest, context: CheckContext): Promise<Violation[]> {

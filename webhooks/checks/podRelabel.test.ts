@@ -1,7 +1,9 @@
 // A pod does not get later the labels with which it would not have been let in.
 import { describe, expect, it } from 'vitest';
+import { LABELS } from '../../api/labels.js';
 import { admissionFacts } from '../../chain/ledger/admission/admissionShapes.js';
-import { aPolicy, aRule } from '../../policy/testing/builders.js';
+import { stateKeys } from '../../chain/types.js';
+import { aPolicy, aRule, someFacts } from '../../policy/testing/builders.js';
 import { policySet, testContext, testPod, testRequest } from '../testing/samples.js';
 import { ScriptedChain } from '../testing/scriptedChain.js';
 import { checkPod, checkPodStatus } from './pod.js';
@@ -11,9 +13,10 @@ const vetted = aRule({ name: 'vetted', match: { podSelector: { matchLabels: { ti
 const PAYMENTS = { tier: 'payments' };
 
 describe.each([['the pod', checkPod], ['its status', checkPodStatus]])('labels that are changed through %s', (_, check) => {
-  function relabel(from: Labels, to: Labels, { image = 'demo:1', violationAction = 'reject_workload' as 'reject_workload' | 'terminate_connection', byOperator = false } = {}) {
+  function relabel(from: Labels, to: Labels, { image = 'demo:1', violationAction = 'reject_workload' as 'reject_workload' | 'terminate_connection', byOperator = false, admitted = false } = {}) {
     const context = testContext(new ScriptedChain(policySet({ policies: [aPolicy('registries', { violationAction, rules: [vetted] })] })));
-    const pod = (labels: Labels) => testPod({ metadata: { labels: { ...testPod().metadata!.labels, ...labels } }, spec: { containers: [{ name: 'main', image }] } });
+    if (admitted) context.client.records.set(stateKeys.admission('pod-uid'), { facts: someFacts({ pod: { images: [image] } }) });
+    const pod = (labels: Labels) => testPod({ metadata: { uid: 'pod-uid', labels: { ...testPod().metadata!.labels, ...labels } }, spec: { containers: [{ name: 'main', image }] } });
     return check(testRequest({ operation: 'UPDATE', oldObject: pod(from), object: pod(to), ...(byOperator ? { user: context.operatorUser } : {}) }), context);
   }
 
@@ -21,6 +24,13 @@ describe.each([['the pod', checkPod], ['its status', checkPodStatus]])('labels t
     const facts = await relabel({}, PAYMENTS);
     expect(facts!.guards).toContainEqual(expect.objectContaining({ kind: 'BisoPolicy', name: 'registries', rule: 'vetted', clause: vetted.clause.text }));
     expect(() => admissionFacts(facts, 'facts')).not.toThrow();
+  });
+
+  it('are judged with the data that the pod was admitted with, and without a verdict not at all, when its Workload is gone', async () => {
+    const orphan = { [LABELS.workload]: 'gone', [LABELS.dataClassification]: '' };
+    const refusing = async (admitted: boolean) => (await relabel(orphan, { ...orphan, ...PAYMENTS }, { admitted }))!.guards.map(({ name }) => name);
+    expect(await refusing(true)).toContain('registries');
+    expect(await refusing(false)).toContain('UnknownWorkload');
   });
 
   it('are refused where they are too many to be judged', async () => {
