@@ -14,21 +14,52 @@ const requirementsOf = ({ matchLabels = {}, matchExpressions = [] }: LabelSelect
   ...matchExpressions,
 ];
 
-/** A key for which no value, present or absent, satisfies every requirement. */
-function impossibleKey(requirements: readonly Requirement[]): string | undefined {
-  return requirements.map(({ key }) => key).find((key) => {
-    const own = requirements.filter((requirement) => requirement.key === key);
-    const lists = (operator: string) => own.filter((requirement) => requirement.operator === operator).map(({ values }) => values ?? []);
-    const [first, ...more] = lists('In');
-    const not = lists('NotIn').flat();
-    const absent = lists('DoesNotExist').length > 0;
-    if (absent && (first || lists('Exists').length > 0)) return true;
-    return first !== undefined && !first.some((value) => more.every((values) => values.includes(value)) && !not.includes(value));
-  });
+/** What requirements leave of one label. */
+interface Left {
+  mayBeAbsent: boolean;
+  /** Undefined: any but `not`. */
+  values?: ReadonlySet<string>;
+  not: ReadonlySet<string>;
+}
+
+function leftBy({ operator, values = [] }: Requirement): Left {
+  if (operator === 'In') return { mayBeAbsent: false, values: new Set(values), not: new Set() };
+  if (operator === 'DoesNotExist') return { mayBeAbsent: true, values: new Set(), not: new Set() };
+  return { mayBeAbsent: operator !== 'Exists', not: new Set(operator === 'NotIn' ? values : []) };
+}
+
+const permits = ({ values, not }: Left, value: string) => (values ? values.has(value) : !not.has(value));
+
+function leftByAll(all: readonly Left[]): Left {
+  const mayBeAbsent = all.every((one) => one.mayBeAbsent);
+  const listed = all.find(({ values }) => values !== undefined)?.values;
+  if (!listed) return { mayBeAbsent, not: new Set(all.flatMap(({ not }) => [...not])) };
+  return { mayBeAbsent, values: new Set([...listed].filter((value) => all.every((one) => permits(one, value)))), not: new Set() };
+}
+
+/** No value, present or absent, is left by both. */
+function excludeEachOther(a: Left, b: Left): boolean {
+  const listed = a.values ?? b.values;
+  return !(a.mayBeAbsent && b.mayBeAbsent) && listed !== undefined && ![...listed].some((value) => permits(a, value) && permits(b, value));
+}
+
+/** Each selector is compared with those of all policies in force. */
+const summaries = new WeakMap<LabelSelector, { byKey: ReadonlyMap<string, Left>; impossibleKey: string | undefined }>();
+
+function summaryOf(selector: LabelSelector) {
+  let summary = summaries.get(selector);
+  if (!summary) {
+    const requirements = requirementsOf(selector);
+    const keys = [...new Set(requirements.map(({ key }) => key))];
+    const byKey = new Map(keys.map((key) => [key, leftByAll(requirements.filter((one) => one.key === key).map(leftBy))]));
+    summary = { byKey, impossibleKey: keys.find((key) => excludeEachOther(byKey.get(key)!, byKey.get(key)!)) };
+    summaries.set(selector, summary);
+  }
+  return summary;
 }
 
 export function impossibleSelector(path: string, selector: LabelSelector | undefined): FieldError[] {
-  const key = selector && impossibleKey(requirementsOf(selector));
+  const key = selector && summaryOf(selector).impossibleKey;
   if (key === undefined) return [];
   return [{ path, value: selector, message: `selects nothing: its requirements on ${key} contradict one another`, cure: 'let them agree, or leave some out' }];
 }
@@ -43,8 +74,12 @@ export function foreignRegions(path: string, selector: LabelSelector | undefined
 }
 
 /** No labels satisfy both. */
-export const disjointSelectors = (a: LabelSelector | undefined, b: LabelSelector | undefined): boolean =>
-  a !== undefined && b !== undefined && impossibleKey([...requirementsOf(a), ...requirementsOf(b)]) !== undefined;
+export function disjointSelectors(a: LabelSelector | undefined, b: LabelSelector | undefined): boolean {
+  if (a === undefined || b === undefined) return false;
+  const [one, other] = [summaryOf(a), summaryOf(b)];
+  if (one.impossibleKey !== undefined || other.impossibleKey !== undefined) return true;
+  return [...one.byKey].some(([key, left]) => other.byKey.has(key) && excludeEachOther(left, other.byKey.get(key)!));
+}
 
 /** It matches by class, source region and operation type alone, so that what two such rules have in common can be told. */
 const isBroad = ({ match: { podSelector, namespaceSelector, nodeSelector, destinationRegions, regulations, agreements } }: BisoRule) =>

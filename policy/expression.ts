@@ -17,6 +17,8 @@ export interface CompiledExpression {
   needsNode: 'region' | 'node' | null;
   /** It asks what only a pod has, as its containers or its size; its labels a flow's sender has too. */
   needsPod: boolean;
+  /** The pod's, which can be changed after its verdict. */
+  readsLabels: boolean;
   /** What it compares with a value that there is not; said where a policy is taken in, as the cost is. */
   mistake: ExpressionFault | undefined;
   /** It reads nothing of the request, so it is the same for all. */
@@ -56,8 +58,9 @@ function compile(text: string, use: ExpressionUse, functions: Functions): Compil
     const untyped = functions === 'own' ? typeFault(parsed.ast) : undefined;
     if (untyped) return refused(untyped.message, untyped.position);
     const constant = variablesOf(parsed.ast).size === 0;
+    const ofPod = [...membersOf(parsed.ast, 'pod')];
     const run: Run = functions === 'former' ? parsed : frugalRun(withOwnFunctions(environments[use].parse(text)));
-    return { ok: true, expression: { text, needsNode: nodeNeed(parsed.ast), needsPod: [...membersOf(parsed.ast, 'pod')].some((member) => member !== 'labels'), constant, mistake: impossibleValue(parsed.ast), whenFalse: constant && functions === 'own' ? 'it forbids everything that it matches' : `${text} does not hold`, cost: (counting, bounds) => estimateCost(parsed.ast, counting, bounds), holds: (input) => run(contextOf(input)) === true } };
+    return { ok: true, expression: { text, needsNode: nodeNeed(parsed.ast), needsPod: ofPod.some((member) => member !== 'labels'), readsLabels: ofPod.includes('labels') || ofPod.includes('pod'), constant, mistake: impossibleValue(parsed.ast), whenFalse: constant && functions === 'own' ? 'it forbids everything that it matches' : `${text} does not hold`, cost: (counting, bounds) => estimateCost(parsed.ast, counting, bounds), holds: (input) => run(contextOf(input)) === true } };
   } catch (error) {
     return refused(firstLine(error), positionOf(error));
   }

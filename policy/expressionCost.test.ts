@@ -32,6 +32,11 @@ it.each([['request[data.classification]', 12], ['pod[request.user][0].image', 15
   expect(compiled.ok && compiled.expression.cost('former').steps).toBe(former);
 });
 
+it.each(['size(pod.labels) > 0', 'pod.labels != {}', '[{}] != [pod.labels]', 'pod.labels in [{}]'])('counts every label for %s, which lists them all', (text) => {
+  expect(stepsOf(text)).toBeGreaterThan(256);
+  expect(stepsOf(text, 'former')).toBeLessThan(32);
+});
+
 it('has a bound for every text, list and map that an expression can read', () => {
   const unbounded = (value: unknown, bound: Bound | undefined, path: string): string[] => {
     if (typeof value !== 'string' && typeof value !== 'object') return [];

@@ -7,14 +7,14 @@ export const MAX_EXPRESSION_COST = 200_000;
 /** Steps of all the expressions of one policy together. */
 export const MAX_POLICY_COST = 600_000;
 
-export interface CostEstimate {
-  steps: number;
-  /** The dearest loop's offset in the text; null when there is none. */
-  position: number | null;
-}
 interface Estimated {
   steps: number;
+  /** How large its value can be. */
   bound: Bound;
+}
+export interface CostEstimate extends Estimated {
+  /** The dearest loop's offset in the text; null when there is none. */
+  position: number | null;
 }
 type Scope = Readonly<Record<string, Bound>>;
 
@@ -42,6 +42,8 @@ interface Measure {
   larger(a: Bound, b: Bound): Bound;
   /** Telling which of two comes first. */
   order(a: Bound, b: Bound): number;
+  /** Listing the keys of a map of the facts, be it within a list: its size and its comparison with any other begin so. */
+  keys(bound: Bound): number;
   written(value: unknown): Bound;
   /** `of.name`. */
   member(of: Bound, name: string): Bound;
@@ -65,6 +67,7 @@ const whole: Measure = {
     return { length: Math.max(a.length, b.length), ...(item ? { item } : {}), ...(key ? { key } : {}), ...(a.fields || b.fields ? { fields: { ...a.fields, ...b.fields } } : {}) };
   },
   order: (a, b) => Math.min(whole.scan(a), whole.scan(b)),
+  keys: ({ length, item, key }) => (key ? length : 0) + (item ? whole.keys(item) : 0),
   written: (value) => ({ length: typeof value === 'string' || value instanceof Uint8Array ? value.length : 1 }),
   member: ({ fields, item }, name) => whole.larger(fields?.[name] ?? NONE, item ?? (fields?.[name] ? NONE : ONE)),
   indexed: (of, key) => (key.op === 'value' ? whole.member(of, String(key.args)) : (of.item ?? ONE)),
@@ -75,6 +78,7 @@ const former: Measure = {
   scan: (bound) => (bound.item ? bound.length : 0) + Math.ceil(former.extent(bound) / TEXT_PER_STEP),
   larger: (a, b) => (a.length * (a.item?.length ?? 1) >= b.length * (b.item?.length ?? 1) ? a : b),
   order: () => 0,
+  keys: () => 0,
   written: (value) => ({ length: typeof value === 'string' ? value.length : 1 }),
   member: ({ fields, item }, name) => (name === 'kind' ? undefined : fields?.[name]) ?? item ?? ONE,
   indexed: ({ item }) => item ?? ONE,
@@ -144,7 +148,7 @@ class Estimator {
   #binary(op: string, [left, right]: readonly [ASTNode, ASTNode], scope: Scope): Estimated {
     const [a, b] = [this.of(left, scope), this.of(right, scope)];
     const steps = 1 + a.steps + b.steps;
-    const { scan, larger } = this.measure;
+    const { scan, larger, keys } = this.measure;
     switch (op) {
       case '+':
         return { steps: steps + scan(a.bound) + scan(b.bound), bound: { length: a.bound.length + b.bound.length, ...(a.bound.item ? { item: larger(a.bound.item, b.bound.item ?? ONE) } : {}) } };
@@ -152,10 +156,10 @@ class Estimator {
       case '[?]':
         return { steps, bound: this.measure.indexed(a.bound, right) };
       case 'in':
-        return { steps: steps + (b.bound.keyed ? 1 : scan(b.bound)), bound: ONE };
+        return { steps: steps + (b.bound.keyed ? 1 : scan(b.bound) + b.bound.length * keys(a.bound)), bound: ONE };
       case '==':
       case '!=':
-        return { steps: steps + Math.min(scan(a.bound), scan(b.bound)), bound: ONE };
+        return { steps: steps + Math.min(scan(a.bound), scan(b.bound)) + keys(a.bound) + keys(b.bound), bound: ONE };
       case '<':
       case '<=':
       case '>':
@@ -186,6 +190,7 @@ class Estimator {
   #reading(name: string, subject: Bound, sought: Bound = ONE): number {
     const read = SCANS.includes(name) ? Math.ceil(subject.length / TEXT_PER_STEP) : this.measure.scan(subject);
     if (this.measure === former) return read;
+    if (name === 'size' && subject.key) return subject.length;
     if (CHANGES_LETTERS.includes(name)) return subject.length;
     return SEARCHES.includes(name) ? read * Math.max(1, Math.ceil(sought.length / TEXT_PER_STEP)) : read;
   }
@@ -208,7 +213,7 @@ class Estimator {
 /** On facts within the bounds. */
 export function estimateCost(tree: ASTNode, counting: Counting, bounds: Bounds = BOUNDS): CostEstimate {
   const estimator = new Estimator(counting === 'whole' ? whole : former, bounds);
-  const { steps } = estimator.of(tree, {});
+  const { steps, bound } = estimator.of(tree, {});
   // More than a number can hold, for none of something, is no number.
-  return { steps: Number.isNaN(steps) && counting === 'whole' ? Infinity : steps, position: estimator.dearest?.position ?? null };
+  return { steps: Number.isNaN(steps) && counting === 'whole' ? Infinity : steps, bound, position: estimator.dearest?.position ?? null };
 }

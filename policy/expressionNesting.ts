@@ -27,7 +27,7 @@ function ownDepth(node: ASTNode, loops: Depths): number {
 
 /** To be asked before its types are checked. */
 export function nestingFault(tree: ASTNode): ExpressionFault | undefined {
-  const made = [...nodesOf(tree)].flatMap((node) => (node.op === 'map' ? node.args : [])).find(([key]) => key.op !== 'value');
+  const made = nodesOf(tree).flatMap((node) => (node.op === 'map' ? node.args : [])).find(([key]) => key.op !== 'value');
   if (made) return { message: 'computes a key of a map; write keys down, as "a" or 1', position: made[0].start };
   return depthOf(tree, new Map()) > MAX_NESTING ? { message: `puts more than ${MAX_NESTING} lists and maps into one another`, position: tree.start } : undefined;
 }

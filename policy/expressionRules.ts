@@ -21,11 +21,11 @@ const FUNCTIONS: readonly string[] = [
 export const isNode = (value: unknown): value is ASTNode => typeof value === 'object' && value !== null && 'op' in value && 'args' in value;
 
 /** The node and all below it, in the order of the text. */
-export function* nodesOf(value: unknown): Generator<ASTNode> {
-  if (Array.isArray(value)) for (const item of value) yield* nodesOf(item);
-  if (!isNode(value)) return;
-  yield value;
-  yield* nodesOf(value.args);
+export function nodesOf(value: unknown, found: ASTNode[] = []): ASTNode[] {
+  if (Array.isArray(value)) for (const item of value) nodesOf(item, found);
+  if (!isNode(value)) return found;
+  found.push(value);
+  return nodesOf(value.args, found);
 }
 
 function faultOf(node: ASTNode): string | undefined {
@@ -53,7 +53,7 @@ export function variablesOf(tree: ASTNode): Set<string> {
 /** Members of a variable that it reads; the variable's own name where it reads it as a whole. */
 export function membersOf(tree: ASTNode, variable: string): Set<string> {
   const members = new Set<string>();
-  const all = [...nodesOf(tree)];
+  const all = nodesOf(tree);
   const owners = new Set<ASTNode>();
   for (const node of all) {
     if (node.op !== '.' || node.args[0].op !== 'id' || node.args[0].args !== variable) continue;

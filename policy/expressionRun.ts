@@ -16,7 +16,7 @@ interface Loop {
 
 /** Before it is evaluated for the first time. */
 export function frugalRun(parsed: Run & { ast: ASTNode }): Run {
-  const nodes = [...nodesOf(parsed.ast)];
+  const nodes = nodesOf(parsed.ast);
   const loops = nodes.flatMap((node) => (node as unknown as { meta: { alternate?: Loop } }).meta.alternate ?? []);
   // `all`, `exists`, `&&` and `||` go on after a fault. With the expression quoted and its stack, each would take as long as hundreds of steps.
   for (const node of nodes) Object.defineProperty(node, 'input', { value: undefined });

@@ -6,7 +6,7 @@ interface Type {
   name: string;
   kind: string;
   hasDynType: boolean;
-  /** As that of the items of []. */
+  /** It is or has that of the items of [], of kind 'param'. */
   hasPlaceholderType: boolean;
 }
 /** None has the name of a loop's variable, or what has() asks for. */
@@ -25,15 +25,15 @@ function faultOf(node: ASTNode): string | undefined {
   if (node.op === 'value' && typeof node.args === 'bigint' && (node.args > LARGEST || node.args < -LARGEST)) return 'has a number of more than 64 bits';
   const type = typeOf(node);
   if (type?.hasDynType) return 'computes the name of a member; write it down, as pod.labels';
-  if (type?.hasPlaceholderType && node.op !== 'list' && node.op !== 'map') return 'makes something of no known type of [] or {}; leave that out';
+  if (type?.hasPlaceholderType && node.op === '+') return 'adds a list to [], which leaves its items without a type; write [] last, or leave it out';
   // Whatever else is looked up is first written out as a text.
   const key = keyOf(node);
-  const keyType = key && typeOf(key)?.name;
-  return keyType === undefined || KEYS.includes(keyType) ? undefined : `looks up a key of type ${keyType}; a key is a string, an int or a bool`;
+  const keyType = key && typeOf(key);
+  return !keyType || keyType.kind === 'param' || KEYS.includes(keyType.name) ? undefined : `looks up a key of type ${keyType.name}; a key is a string, an int or a bool`;
 }
 
 /** To be asked after its types are checked. The innermost part that is at fault is told. */
 export function typeFault(tree: ASTNode): ExpressionFault | undefined {
-  const node = [...nodesOf(tree)].findLast((one) => faultOf(one) !== undefined);
+  const node = nodesOf(tree).findLast((one) => faultOf(one) !== undefined);
   return node && { message: faultOf(node)!, position: node.start };
 }

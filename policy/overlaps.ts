@@ -149,7 +149,7 @@ export function contradictingPolicies({ policies }: PolicySet, applied: Named<Bi
         demanding(applied).flatMap((mine) =>
           demanding(other).flatMap((theirs) => {
             const [here, there] = [mine.requirement.regions!, theirs.requirement.regions!];
-            if (apart(mine, theirs) || PLACES.some((region) => coversRegion(here, region) && coversRegion(there, region))) return [];
+            if (PLACES.some((region) => coversRegion(here, region) && coversRegion(there, region)) || apart(mine, theirs)) return [];
             const common = REQUESTS.find((request) => policySpeaksOf(applied, mine, request) && policySpeaksOf(other, theirs, request));
             return common
               ? [

@@ -1,15 +1,10 @@
 // Pods of enforced namespaces: what they are, whose they are and what their data is, for the verdict; and the identity they are given before.
 import { isDeepStrictEqual } from 'node:util';
 import { ANNOTATIONS, LABELS, SCHEDULER_NAME } from '../../api/labels.js';
-import { isLabelValue } from '../../api/validate/labelSyntax.js';
-import { stateKeys, type AdmissionRecord, type WorkloadRecord } from '../../chain/types.js';
-import { evaluate } from '../../policy/evaluate.js';
-import { MOST_LABELS } from '../../policy/expressionVariables.js';
-import { dataFactsFrom } from '../../policy/pod/dataFacts.js';
 import { creationGuards, ephemeralContainerGuard, updateGuards } from '../../policy/pod/podGuards.js';
 import type { PodLike } from '../../policy/pod/podLike.js';
 import { readPod } from '../../policy/pod/readPod.js';
-import { protocolOf, type AdmissionFacts, type DataFacts, type PodFacts, type Violation } from '../../policy/types.js';
+import { protocolOf, type AdmissionFacts, type PodFacts, type Violation } from '../../policy/types.js';
 import { guard } from '../../policy/violation.js';
 import type { AdmissionRequest } from '../admission/review.js';
 import { factsOf, type Check, type CheckContext, type Mutation } from './check.js';
@@ -17,55 +12,10 @@ import { enforcementOf } from './enforcement.js';
 import { operatorsMarks } from './operatorsMarks.js';
 import { operatorElsewhere } from './operatorsWork.js';
 import { podOutside } from './outside.js';
+import { identityOf, workloadOf } from './podIdentity.js';
 import { podObjectOf, podOf } from './podObject.js';
+import { relabelGuards } from './podRelabel.js';
 import { sizeGuards } from './podSize.js';
-
-/** Pods are mutated before they are validated: a label may be a megabyte then, which validators would refuse to look for, each of them, again and again. */
-async function workloadOf(namespace: string, pod: PodLike, { client }: CheckContext): Promise<WorkloadRecord | undefined> {
-  const name = pod.metadata?.labels?.[LABELS.workload];
-  return name === undefined || !isLabelValue(name) ? undefined : (await client.getState<WorkloadRecord>(stateKeys.workload(namespace, name))).value;
-}
-
-/** Labels that say otherwise than the Workload they claim to belong to, or nothing: NetworkPolicies select by them. */
-function contradictions(pod: PodLike, { name, data }: WorkloadRecord): Violation[] {
-  const labels = pod.metadata?.labels ?? {};
-  const expected: [string, string][] = [
-    [LABELS.dataClassification, data.classification],
-    [LABELS.dataRegion, data.sourceRegion],
-    [LABELS.operationType, data.operationType],
-  ];
-  return expected
-    .filter(([key, value]) => labels[key] !== value)
-    .map(([key, value]) =>
-      labels[key] === undefined
-        ? guard('MissingLabel', `label ${key} is missing, which is filled in as Workload ${name} says ("${value}")`, 'try again; if it stays so, something takes the label away after it was filled in')
-        : guard('LabelMismatch', `label ${key} is "${labels[key]}", but Workload ${name} says "${value}"`, 'leave the label out, or change the Workload'),
-    );
-}
-
-interface Identity {
-  workload: AdmissionFacts['workload'];
-  data: DataFacts | null;
-  guards: Violation[];
-}
-
-async function identityOf(request: AdmissionRequest, pod: PodLike, context: CheckContext): Promise<Identity> {
-  const claimed = pod.metadata?.labels?.[LABELS.workload];
-  const record = await workloadOf(request.namespace, pod, context);
-  if (record) return { workload: { name: record.name, uid: record.uid }, data: record.data, guards: contradictions(pod, record) };
-  const unknown =
-    claimed === undefined
-      ? []
-      : [
-          guard(
-            'UnknownWorkload',
-            `label ${LABELS.workload} names "${claimed}", which is not registered on the chain in namespace ${request.namespace}`,
-            "create the Workload first, or leave the label out and state the data's class and region on the pod",
-          ),
-        ];
-  const { data, guards } = dataFactsFrom(pod);
-  return { workload: null, data, guards: [...unknown, ...guards] };
-}
 
 /** The label is what policies and NetworkPolicies select by. */
 function foreignCluster(pod: PodLike, cluster: string): Violation[] {
@@ -99,39 +49,6 @@ async function createdPod(request: AdmissionRequest, context: CheckContext): Pro
     pod: withGates(read.pod, pod, context),
     guards: [...creationGuards(pod), ...sizeGuards(request, context), ...operatorsMarks(request, context), ...foreignCluster(pod, enforcement.cluster), ...identity.guards, ...read.guards],
   });
-}
-
-/** What the pod was judged by, for its Workload may be another by now, or gone. Until a block has that verdict, what it would be judged by now. */
-async function admittedAs(request: AdmissionRequest, context: CheckContext): Promise<Partial<AdmissionFacts> & Pick<AdmissionFacts, 'pod' | 'data' | 'guards'>> {
-  const pod = (request.oldObject ?? {}) as PodLike;
-  const uid = request.oldObject?.metadata?.uid;
-  const admission = uid ? (await context.client.getState<AdmissionRecord>(stateKeys.admission(uid))).value : undefined;
-  if (admission) return admission.facts;
-  const [identity, read] = [await identityOf(request, pod, context), readPod(pod)];
-  // One that has no data and names no Workload was never admitted, and is removed whatever its labels are.
-  return { ...identity, operation: 'CREATE', pod: read.pod, guards: [...identity.guards.filter(({ name }) => name === 'UnknownWorkload'), ...read.guards] };
-}
-
-/** Its Binding and the operator add a few labels to a pod's own. With more than these it came past admission, and may get rid of them unjudged. */
-const PAST_ADMISSION = 2 * MOST_LABELS;
-
-/** Rules that refuse are not enforced on what runs: a pod that they would refuse with its new labels must not get them later. */
-async function relabelGuards(request: AdmissionRequest, context: CheckContext): Promise<Violation[]> {
-  const [before, after] = [request.oldObject, request.object].map((one) => one?.metadata?.labels ?? {}) as [PodFacts['labels'], PodFacts['labels']];
-  if (request.user === context.operatorUser || isDeepStrictEqual(before, after)) return [];
-  const enforcement = await enforcementOf(request.namespace, context);
-  if (!enforcement) return [];
-  const count = Object.keys(after).length;
-  const isAdding = Object.entries(after).some(([key, value]) => before[key] !== value);
-  if (isAdding && count > MOST_LABELS) return [guard('TooLarge', `the pod would have ${count} labels; at most ${MOST_LABELS} are judged`, 'give it fewer')];
-  if (count > PAST_ADMISSION) return [];
-  const { pod, guards, ...admitted } = await admittedAs(request, context);
-  if (!pod || !admitted.data) return guards;
-  const refusals = (labels: PodFacts['labels']) =>
-    evaluate(context.client.policySet(), factsOf(request, context, { ...admitted, ...enforcement, time: context.now(), object: podObjectOf(request), pod: { ...pod, labels } }))
-      .violations.filter(({ kind, action }) => kind === 'BisoPolicy' && action === 'reject_workload');
-  const known = refusals(Object.keys(before).length > PAST_ADMISSION ? pod.labels : before);
-  return refusals(after).filter(({ name, rule }) => !known.some((one) => one.name === name && one.rule === rule));
 }
 
 async function changeGuards(request: AdmissionRequest, context: CheckContext): Promise<Violation[]> {

@@ -1,9 +1,10 @@
 // A pod does not get later the labels with which it would not have been let in.
 import { describe, expect, it } from 'vitest';
+import type { BisoRule } from '../../api/index.js';
 import { LABELS } from '../../api/labels.js';
 import { admissionFacts } from '../../chain/ledger/admission/admissionShapes.js';
 import { stateKeys } from '../../chain/types.js';
-import { aPolicy, aRule, someFacts } from '../../policy/testing/builders.js';
+import { aNode, aPolicy, aRule, someFacts } from '../../policy/testing/builders.js';
 import { policySet, testContext, testPod, testRequest } from '../testing/samples.js';
 import { ScriptedChain } from '../testing/scriptedChain.js';
 import { checkPod, checkPodStatus } from './pod.js';
@@ -45,4 +46,22 @@ describe.each([['the pod', checkPod], ['its status', checkPodStatus]])('labels t
     ['the rule is enforced on what runs', [{}, PAYMENTS, { violationAction: 'terminate_connection' }]],
     ['the operator writes them', [{}, PAYMENTS, { byOperator: true }]],
   ])('are no new question where %s', async (_where, given) => expect(await relabel(...given)).toBeNull());
+});
+
+describe.each<[string, Partial<BisoRule>]>([
+  ['regions', { requirement: { regions: ['EU'] } }],
+  ['an expression on its node', { requirement: { expression: '"pci" in node.labels' } }],
+  ['an expression on its node and its labels', { match: {}, requirement: { expression: '!("tier" in pod.labels) || "pci" in node.labels' } }],
+  ['a selector of nodes', { match: { ...vetted.match, nodeSelector: { matchExpressions: [{ key: 'pci', operator: 'DoesNotExist' }] } } }],
+])('labels that bring a pod under a rule with %s', (_, rule) => {
+  async function refusing(nodeName?: string) {
+    const context = testContext(new ScriptedChain(policySet({ policies: [aPolicy('places', { rules: [{ ...vetted, ...rule }] })] })));
+    for (const node of [aNode('us-1', { region: 'US' }), aNode('eu-1', { labels: { pci: 'yes' } })]) context.client.records.set(stateKeys.node(node.name), node);
+    const pod = (labels: Labels) => testPod({ metadata: { labels: { ...testPod().metadata!.labels, ...labels } }, spec: nodeName ? { nodeName } : {} });
+    return (await checkPod(testRequest({ operation: 'UPDATE', oldObject: pod({}), object: pod(PAYMENTS) }), context))?.guards.map(({ name }) => name);
+  }
+
+  it('are refused on a node where it would not have been placed', async () => expect(await refusing('us-1')).toEqual(['places']));
+  it('are no new question on one where it would', async () => expect(await refusing('eu-1')).toBeUndefined());
+  it('wait until it has a node', async () => expect(await refusing()).toEqual(['NotPlacedYet']));
 });
