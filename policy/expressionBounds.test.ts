@@ -8,7 +8,7 @@ import { contextOf, environments, type Bound } from './expressionVariables.js';
 import { largestInput, randomExpression, type Type } from './testing/randomExpressions.js';
 
 const context = contextOf(largestInput());
-const RUNS = Number(process.env['RUNS'] ?? 3_000);
+const RUNS = 10_000;
 
 function fits(value: unknown, bound: Bound = { length: 1 }): boolean {
   if (typeof value === 'string') return value.length <= bound.length;
@@ -41,4 +41,4 @@ it('no value is larger than its estimate says, on the largest facts', () => {
   };
   fc.assert(fc.property(texts, holds), { numRuns: RUNS, endOnFailure: true });
   expect(evaluated).toBeGreaterThan(RUNS / 2);
-}, 600_000);
+}, 60_000);

@@ -63,6 +63,17 @@ describe('CachedState', () => {
     expect(listed.mock.calls.flat()).toEqual(['placed/', 'workload/', 'workload/']);
   });
 
+  it('keeps small records, but not thousands of large ones', () => {
+    const readsOf = (characters: number) => {
+      const text = JSON.stringify({ text: 'x'.repeat(characters) });
+      const get = vi.fn(() => text);
+      const cached = new CachedState({ get, list: () => [] });
+      for (let i = 0; i < 2_000; i++) cached.get(`a/${i % 1_000}`);
+      return get.mock.calls.length;
+    };
+    expect([readsOf(2_000), readsOf(200_000)]).toEqual([1_000, 2_000]);
+  });
+
   it('has no more to do for a block after any number of listings was asked for', () => {
     const cached = new CachedState(new MemoryState());
     const looksAt = () => {

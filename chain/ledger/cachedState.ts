@@ -6,11 +6,12 @@ import type { StateReader } from './state.js';
 
 /** Then all is forgotten. */
 const MAX_RECORDS = 4_096;
+const MAX_CHARACTERS = 16 * 2 ** 20;
 /** Longer listings are not kept: they would hold most of the state in memory. */
 const MAX_LISTED = 4_096;
 /** But for what placement asks for: in a large cluster each block would read tens of thousands of records again. */
 const ALWAYS_KEPT: readonly string[] = [stateKeys.node(''), stateKeys.placed(''), stateKeys.repelling('')];
-/** Those asked for last: every block looks at each of them, and each service and group of pods has one of its own. */
+/** Those asked for last: every block looks at each of them, and each namespace and group of pods has one of its own. */
 const MAX_LISTINGS = 256;
 
 interface Known {
@@ -21,6 +22,8 @@ interface Known {
 
 export class CachedState implements StateReader {
   readonly #known = new Map<string, Known>();
+  /** Of the texts in #known. */
+  #characters = 0;
   readonly #listings = new LRUCache<string, Listing>({ max: MAX_LISTINGS });
   /** By prefix, from when they were first asked for. */
   readonly #alwaysKept = new Map<string, Listing>();
@@ -54,7 +57,7 @@ export class CachedState implements StateReader {
 
   /** The state below has changed by a block; each key once. */
   changed(changes: readonly [key: string, value: string | undefined][]): void {
-    for (const [key, text] of changes) if (this.#known.has(key)) this.#known.set(key, { text });
+    for (const [key, text] of changes) if (this.#known.has(key)) this.#remember(key, text);
     const byPrefix = new Map<string, [string, unknown][]>();
     for (const kept of [this.#alwaysKept, this.#listings]) {
       // The oldest first: what is put anew counts as asked for.
@@ -73,12 +76,18 @@ export class CachedState implements StateReader {
   }
 
   #record(key: string): Known {
-    const known = this.#known.get(key);
-    if (known) return known;
-    if (this.#known.size >= MAX_RECORDS) this.#known.clear();
-    const found: Known = { text: this.base.get(key) };
-    this.#known.set(key, found);
-    return found;
+    return this.#known.get(key) ?? this.#remember(key, this.base.get(key));
+  }
+
+  #remember(key: string, text: string | undefined): Known {
+    this.#characters += (text?.length ?? 0) - (this.#known.get(key)?.text?.length ?? 0);
+    if (this.#known.size >= MAX_RECORDS || this.#characters > MAX_CHARACTERS) {
+      this.#known.clear();
+      this.#characters = text?.length ?? 0;
+    }
+    const known: Known = { text };
+    this.#known.set(key, known);
+    return known;
   }
 }
 

@@ -75,6 +75,11 @@ export class Overlay implements StateReader {
     return this.#listing({ prefix, namespace }).values as readonly T[];
   }
 
+  /** The same, parsed anew and not kept: for what is written all over next, each write of which would copy a listing, or of which there can be too much to keep. */
+  recordsOnce<T>(prefix: string): T[] {
+    return Array.from(this.list(prefix), ([, text]) => JSON.parse(text) as T);
+  }
+
   write(key: string, value: object): void {
     this.#set(key, { value });
   }

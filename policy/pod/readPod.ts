@@ -11,6 +11,7 @@ const MOST_CONTAINERS = BOUNDS['pod']!.fields!['containers']!.length;
 const MOST_TOLERATIONS = 128;
 /** Characters. Every container inherits it. */
 const LONGEST_SECURITY = 32 * 1024;
+const MOST_KEPT = 8 * 1024;
 
 /** What would take long to read, or to judge. */
 function excess({ spec = {} }: PodLike): Violation | undefined {
@@ -37,12 +38,18 @@ function beyond(value: unknown, bound: Bound | undefined, path: string): string 
   return undefined;
 }
 
+/** Every validator has them in memory while the pod is placed. */
+function tooMuchToKeep({ labels, constraints }: PodFacts): string | undefined {
+  const { length } = JSON.stringify([labels, constraints?.awayFromPods]);
+  return length > MOST_KEPT ? `its labels and required anti-affinity have ${length} characters; at most ${MOST_KEPT} are kept` : undefined;
+}
+
 export function readPod(pod: PodLike): { pod: PodFacts | null; guards: Violation[] } {
   const tooMuch = excess(pod);
   if (tooMuch) return { pod: null, guards: [tooMuch] };
   try {
     const facts = podFactsFrom(pod);
-    const large = beyond(facts, BOUNDS['pod'], 'pod');
+    const large = beyond(facts, BOUNDS['pod'], 'pod') ?? tooMuchToKeep(facts);
     return large === undefined ? { pod: facts, guards: [] } : { pod: null, guards: [guard('TooLarge', large, 'make it smaller')] };
   } catch (error) {
     if (!(error instanceof QuantityError)) throw error;

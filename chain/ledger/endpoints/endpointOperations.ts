@@ -21,7 +21,7 @@ const MAX_ENDPOINTS = 256;
 /** Whoever has not spoken for an endpoint for so long, as of the block before, has left it: its node may be gone, and its address another's by now. */
 const LEFT_MS = 60_000;
 
-const endpointsOf = (state: Overlay, serviceId: string): readonly EndpointRecord[] => state.records<EndpointRecord>(stateKeys.endpoints(serviceId));
+const endpointsOf = (state: Overlay, serviceId: string): readonly EndpointRecord[] => state.recordsOnce<EndpointRecord>(stateKeys.endpoints(serviceId));
 
 function nodeOf(state: Overlay, name: string, sender: string): NodeRecord {
   const node = state.read<NodeRecord>(stateKeys.node(name));

@@ -179,3 +179,16 @@ describe('nobody gives way in vain', () => {
     expect(chain.place('r-2')).toMatchObject({ code: 'Placed' });
   });
 });
+
+it.each([
+  [2, 1, /its pod g-\d+ is waiting: .*cpu/],
+  [2, 7, /its pod g-399 is not tried: .*make smaller groups/],
+  [1, 7, /its pod g-\d+ is waiting: .*cpu/],
+])('by version %i, a group of 400 with 16 terms of %i labels each waits: %s', (protocol, labels, reason) => {
+  chain = new ReadyChain({}, testGenesis({ protocol }));
+  const selector = { matchLabels: Object.fromEntries(Array.from({ length: labels }, (_, index) => [`l${index}`, 'a'])) };
+  const awayFromPods = Array.from({ length: 16 }, () => ({ topologyKey: 'none', namespaces: ['payments'], selector }));
+  const names = Array.from({ length: 400 }, (_, index) => `g-${index}`);
+  for (const name of names) admit(name, { cpuMillis: cpus(), constraints: { group: { name: 'ring', size: 400 }, awayFromPods } });
+  expect(names.map((name) => chain.place(name)).at(-1)).toMatchObject({ code: 'Waiting', reason: expect.stringMatching(reason) as string });
+}, 60_000);

@@ -7,6 +7,7 @@ import type { Overlay } from '../state.js';
 import { choose, chooseWithout, type Choice } from './choose.js';
 import { decide } from './decide.js';
 import { forgetNomination, nominate } from './nominated.js';
+import { isTooDear } from './trialCost.js';
 
 interface Member {
   podUid: string;
@@ -93,6 +94,11 @@ function tryAll(state: Overlay, block: BlockContext, asker: string, { members, t
   return attempt;
 }
 
+function untried(name: string): Attempt {
+  const message = 'not tried: for so many pods, their constraints and the anti-affinity of the pods beside them are too much to weigh at once; make smaller groups, or name fewer';
+  return { placed: [], victims: [], without: { name, choice: { node: null, refused: false, message, nodes: [] } } };
+}
+
 /** What refuses one of them is on record for all, as what lets it wait is. */
 function orRefused(placeOne: () => Choice): Choice {
   try {
@@ -120,7 +126,7 @@ export function placeGroup(state: Overlay, block: BlockContext, asker: string, a
   const tried = isNew ? [own, ...waiting.filter(({ podUid }) => podUid !== object.uid)].slice(0, MOST_AT_ONCE) : waiting;
   // On a layer of its own: what cannot be placed whole leaves nothing behind.
   const trial = state.fork();
-  const attempt = tryAll(trial, block, asker, { members, tried });
+  const attempt = isNew && isTooDear(state, block, object.namespace, tried.map(({ podUid }) => podUid)) ? untried(object.name) : tryAll(trial, block, asker, { members, tried });
   if (attempt.without || attempt.victims.length > 0) {
     const choice = waitingWhole(name, attempt);
     return isNew ? { placed: [], choice: remember(state, block, { object, name, tried, choice, attempt }), triedAt: block.height } : { placed: [], choice };

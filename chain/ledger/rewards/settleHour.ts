@@ -21,7 +21,7 @@ const PAYING_POOLS: readonly Pool[] = ['scheduling', 'mesh', 'storage', 'consens
 
 /** Returns what is to have a receipt: what was paid, and each penalty. */
 export function settleHour(state: Overlay, block: BlockContext, hour: HourRecord): SystemEvent[] {
-  const meters = state.records<MeterRecord>(METERS);
+  const meters = state.recordsOnce<MeterRecord>(METERS);
   const stakes = stakePerNode(state, block);
   const assessments = assess(
     meters.map((meter) => ({ meter, hasStake: stakes(meter.account) >= block.parameters.minimumStake })),

@@ -70,7 +70,7 @@ function distributePools(state: Overlay, block: BlockContext): void {
 
 /** What each earned since the beginning, paid or not; where nobody was metered, the stake of nodes and validators. */
 function contributionsOf(state: Overlay, block: BlockContext): { account: string; weight: number }[] {
-  const meters = state.records<MeterRecord>(METERS).filter(({ earned }) => earned > 0);
+  const meters = state.recordsOnce<MeterRecord>(METERS).filter(({ earned }) => earned > 0);
   if (meters.length > 0) return meters.map(({ account, earned }) => ({ account, weight: earned }));
   return honestStakes(state, block).map(({ account, stake }) => ({ account, weight: stake }));
 }
