@@ -22,7 +22,7 @@ function keyOf(node: ASTNode): ASTNode | undefined {
 }
 
 function faultOf(node: ASTNode): string | undefined {
-  if (node.op === 'value' && typeof node.args === 'bigint' && (node.args > LARGEST || node.args < -LARGEST)) return 'has a number of more than 64 bits';
+  if (node.op === 'value' && typeof node.args === 'bigint' && node.args > LARGEST) return 'has a number of more than 64 bits';
   const type = typeOf(node);
   if (type?.hasDynType) return 'computes the name of a member; write it down, as pod.labels';
   if (type?.hasPlaceholderType && node.op === '+') return 'adds a list to [], which leaves its items without a type; write [] last, or leave it out';

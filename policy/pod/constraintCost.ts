@@ -5,8 +5,9 @@ import type { NodeSelectorTermLike, PodAffinityLike, PodSpecLike, PodTermLike, S
 const MOST = { pods: 128, nodes: 1_024 };
 
 const sum = (amounts: readonly number[]): number => amounts.reduce((a, b) => a + b, 0);
-const valuesIn = (requirements: readonly { values?: readonly string[] }[] = []): number => sum(requirements.map(({ values = [] }) => Math.max(1, values.length)));
-/** Labels and values that it names. */
+/** One for a requirement that has none. */
+export const valuesIn = (requirements: readonly { values?: readonly string[] }[] = []): number => sum(requirements.map(({ values = [] }) => Math.max(1, values.length)));
+/** Labels and values that it names. The ledger counts by it too (trialCost.ts): it is a rule of the protocol. */
 export const sizeOfSelector = (selector: PodTermLike['labelSelector']): number => Object.keys(selector?.matchLabels ?? {}).length + valuesIn(selector?.matchExpressions);
 const ofPods = ({ labelSelector }: PodTermLike | SpreadLike): number => 1 + sizeOfSelector(labelSelector);
 const ofNodes = ({ matchExpressions, matchFields }: NodeSelectorTermLike): number => 1 + valuesIn(matchExpressions) + valuesIn(matchFields);

@@ -1,5 +1,5 @@
 // Bindings in enforced namespaces: only the node of a certified, finalised decision for exactly this pod.
-import { GROUP, RUNTIME_LABELS } from '../../api/labels.js';
+import { GROUP, LABELS, RUNTIME_LABELS } from '../../api/labels.js';
 import { stateKeys, type SchedulingDecision } from '../../chain/types.js';
 import type { AdmissionFacts, Violation } from '../../policy/types.js';
 import { guard } from '../../policy/violation.js';
@@ -42,7 +42,7 @@ interface Binding {
 const KUBELETS = /^(container\.apparmor\.security\.beta\.kubernetes\.io\/|kubernetes\.io\/config\.)/;
 
 /** The API server puts the node's own into every Binding (admission plugin PodTopologyLabels). */
-const TOPOLOGY = ['topology.kubernetes.io/region', 'topology.kubernetes.io/zone'];
+const TOPOLOGY: readonly string[] = [LABELS.region, LABELS.zone];
 
 /** What a Binding would write onto the pod that is not its to write. Policies select by any label; the operator's has the node's region, and what the cluster's own admission adds. */
 function carriedOf({ labels = {}, annotations = {} }: NonNullable<Binding['metadata']>, byOperator: boolean): string | undefined {

@@ -1,6 +1,6 @@
 // What it takes to try a group as a whole, told beforehand: what one pod may ask of others is bounded, but a group asks it for each of its pods, in one transaction.
 import type { PodConstraints, PodTerm } from '../../../policy/placement/podConstraints.js';
-import { sizeOfSelector } from '../../../policy/pod/constraintCost.js';
+import { sizeOfSelector, valuesIn } from '../../../policy/pod/constraintCost.js';
 import { stateKeys, type AdmissionRecord } from '../../types.js';
 import { allNodes } from '../nodes/nodeOperations.js';
 import type { BlockContext } from '../operation.js';
@@ -25,7 +25,7 @@ export function isTooDear(state: Overlay, block: BlockContext, namespace: string
     const isBeyond = terms.some(({ namespaces }) => namespaces.some((other) => other !== namespace));
     steps += state.get(stateKeys.admission(uid))!.length;
     steps += sum([...terms, ...spread], weightOf) * (tried.length + placedPods(state, isBeyond ? undefined : namespace).length);
-    steps += nodes * sum([...pod.requiredNodeAffinity, ...preferredNodes], ({ matchExpressions = [] }) => sum(matchExpressions, ({ values = [] }) => Math.max(1, values.length)));
+    steps += nodes * sum([...pod.requiredNodeAffinity, ...preferredNodes], ({ matchExpressions }) => valuesIn(matchExpressions));
     if (steps > MOST_STEPS) return true;
   }
   return false;
