@@ -2,21 +2,22 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import type { BisoPolicySpec } from '../api/index.js';
-import { costOfVerdicts } from './costOnFacts.js';
+import type { BisoPolicySpec, TrafficRuleSpec } from '../api/index.js';
+import { boundsOf, costOfVerdicts } from './costOnFacts.js';
 import { aPolicy, aRule, aTrafficRule, someFacts } from './testing/builders.js';
 
 const image = 'registry.bank.example/payments/app:1.4.2';
 const container = { name: 'app', image, capabilitiesDropped: ['ALL'], runAsNonRoot: true, seccompProfile: 'RuntimeDefault' };
 const pod = { images: [image, image], containers: [container, { ...container, name: 'proxy' }], labels: { app: 'payments' } };
 const facts = someFacts({ pod, data: { agreements: ['pay'] } });
+const costOf = (spec: BisoPolicySpec | TrafficRuleSpec, requests: (typeof facts)[]) => costOfVerdicts([spec], requests, boundsOf([], requests));
 const asking = (expression: string) => aPolicy('p', { rules: [aRule({ requirement: { expression } })] }).spec;
-const cost = (expression: string, requests = [facts]) => costOfVerdicts([asking(expression)], [], requests);
+const cost = (expression: string, requests = [facts]) => costOf(asking(expression), requests);
 
 describe('costOfVerdicts', () => {
   it.each(readdirSync('policies').filter((name) => !name.includes('.')))('%s costs little for a usual pod', (name) => {
     const { spec } = parse(readFileSync(`policies/${name}/policy.yaml`, 'utf8').split('\n---')[0]!) as { spec: BisoPolicySpec };
-    expect(costOfVerdicts([spec], [], [facts])).toBeLessThan(500);
+    expect(costOf(spec, [facts])).toBeLessThan(500);
   });
 
   it('grows with the lists and texts of the largest request, and with their number', () => {
@@ -29,19 +30,24 @@ describe('costOfVerdicts', () => {
     expect(cost('pod.containers.all(c, c.capabilitiesDropped.exists(d, d == "ALL"))')).toBeLessThan(100);
   });
 
+  it.each(['size(pod.labels) > 0', 'pod.labels != {}'])('counts every label for %s', (expression) => {
+    const labels = Object.fromEntries(Array.from({ length: 200 }, (_, index) => [`key-${index}`, 'a']));
+    expect(cost(expression, [someFacts({ pod: { labels } })])).toBeGreaterThan(200);
+  });
+
   it('counts selectors, the flows of traffic rules, and nothing that is asked at placement', () => {
     const values = Array.from({ length: 32 }, (_, index) => `value-${index}`);
     const selecting = aPolicy('p', { rules: [aRule({ match: { podSelector: { matchExpressions: [{ key: 'a', operator: 'In', values }] } } })] }).spec;
-    expect(costOfVerdicts([selecting], [], [facts])).toBeGreaterThan(5);
+    expect(costOf(selecting, [facts])).toBeGreaterThan(5);
     const rule = aTrafficRule('r', { conditions: { expression: 'pod.images.all(i, i.contains("bank"))' } }).spec;
-    const flowing = (destinationRegions: ('EU' | 'US' | 'Global')[]) => costOfVerdicts([rule], [], [someFacts({ data: { destinationRegions } })]);
+    const flowing = (destinationRegions: ('EU' | 'US' | 'Global')[]) => costOf(rule, [someFacts({ data: { destinationRegions } })]);
     expect(flowing([])).toBe(0);
     expect(flowing(['EU', 'Global'])).toBe(5 * flowing(['US']));
     expect(cost('pod.images.all(i, node.labels.all(l, l != i))')).toBeLessThan(10);
   });
 
   it('counts a traffic rule whatever its loops call their items', () => {
-    const costWith = (item: string) => costOfVerdicts([aTrafficRule('r', { conditions: { expression: `pod.images.all(${item}, ${item}.contains("bank"))` } }).spec], [], [someFacts({ pod, data: { destinationRegions: ['US'] } })]);
+    const costWith = (item: string) => costOf(aTrafficRule('r', { conditions: { expression: `pod.images.all(${item}, ${item}.contains("bank"))` } }).spec, [someFacts({ pod, data: { destinationRegions: ['US'] } })]);
     expect(costWith('node')).toBe(costWith('item'));
   });
 });

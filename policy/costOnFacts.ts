@@ -2,18 +2,20 @@
 import type { BisoPolicySpec, TrafficRuleSpec } from '../api/index.js';
 import { agreementFacts } from './court/checkAgreements.js';
 import { compileExpression } from './expression.js';
-import { BOUNDS, contextOf, type Bound, type Bounds, type ExpressionInput, type ExpressionUse } from './expressionVariables.js';
+import { BOUNDS, contextOf, type Bound, type Bounds, type ExpressionUse } from './expressionVariables.js';
 import { expandRegion } from './regions.js';
 import type { AdmissionFacts, PolicySet } from './types.js';
 
 interface Extent {
   length: number;
   item?: Extent;
+  key?: Extent;
   fields?: Record<string, Extent>;
 }
-const nothing = ({ item, fields }: Bound): Extent => ({
+const nothing = ({ item, key, fields }: Bound): Extent => ({
   length: item ? 0 : 1,
   ...(item ? { item: nothing(item) } : {}),
+  ...(key ? { key: nothing(key) } : {}),
   ...(fields ? { fields: Object.fromEntries(Object.entries(fields).map(([name, field]) => [name, nothing(field)])) } : {}),
 });
 
@@ -31,7 +33,7 @@ function grow(extent: Extent, value: unknown): void {
     } else {
       for (const [key, each] of Object.entries(value)) {
         size += 1;
-        grow(extent.item, key);
+        grow(extent.key!, key);
         grow(extent.item, each);
       }
     }
@@ -40,11 +42,13 @@ function grow(extent: Extent, value: unknown): void {
 }
 
 /** As large as the largest of the requests in each part. */
-function boundsOf(inputs: readonly ExpressionInput[]): Bounds {
+export function boundsOf(agreements: PolicySet['agreements'], requests: readonly AdmissionFacts[]): Bounds {
+  const byName = new Map(agreements.map((agreement) => [agreement.name, agreement]));
   const { node, flow, ...recorded } = BOUNDS;
   const extents = Object.entries(recorded).map(([name, bound]) => [name, nothing(bound)] as const);
-  for (const input of inputs) {
-    const context = contextOf(input);
+  for (const facts of requests) {
+    const named = (facts.data?.agreements ?? []).flatMap((name) => byName.get(name) ?? []);
+    const context = contextOf({ facts, node: null, agreements: named.map(agreementFacts), flow: null });
     for (const [name, extent] of extents) grow(extent, context[name]);
   }
   return { ...Object.fromEntries(extents), node: node!, flow: flow! };
@@ -79,12 +83,8 @@ function flowsOf({ data, pod }: AdmissionFacts): number {
   return expandRegion(data.sourceRegion).length * [...destinations].reduce((sum, region) => sum + expandRegion(region).length, 0);
 }
 
-/** Steps that verdicts on all these requests can spend on the specs, at most. */
-export function costOfVerdicts(specs: readonly (BisoPolicySpec | TrafficRuleSpec)[], agreements: PolicySet['agreements'], requests: readonly AdmissionFacts[]): number {
-  if (specs.length === 0) return 0;
-  const byName = new Map(agreements.map((agreement) => [agreement.name, agreement]));
-  const named = ({ data }: AdmissionFacts) => (data?.agreements ?? []).flatMap((name) => byName.get(name) ?? []);
-  const bounds = boundsOf(requests.map((facts) => ({ facts, node: null, agreements: named(facts).map(agreementFacts), flow: null })));
+/** Steps that verdicts on all these requests can spend on the specs, at most. `bounds` are theirs. */
+export function costOfVerdicts(specs: readonly (BisoPolicySpec | TrafficRuleSpec)[], requests: readonly AdmissionFacts[], bounds: Bounds): number {
   const flows = requests.reduce((sum, facts) => sum + flowsOf(facts), 0);
   const costs = specs.map((spec) =>
     'rules' in spec

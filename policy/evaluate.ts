@@ -5,6 +5,7 @@ import { checkAgreements } from './court/checkAgreements.js';
 import { allowMessage, describeViolation, refusalMessage } from './message.js';
 import { narrow } from './regions.js';
 import { exceptingFor, NO_EXCEPTIONS, type Excepting } from './exceptions.js';
+import type { Bounds } from './expressionVariables.js';
 import { endsOfPod, type FlowEnds, type Question } from './question.js';
 import { decideFlow, type FlowFinding } from './trafficLight/decideFlow.js';
 import { protocolOf, type AdmissionFacts, type DataFacts, type FlowDecision, type Light, type NodeFacts, type PolicySet, type RuleEvaluation, type Verdict, type Violation } from './types.js';
@@ -53,13 +54,15 @@ export interface Circumstances {
   node?: NodeFacts;
   /** Of a flow that is no pod's. */
   ends?: FlowEnds;
+  /** That the facts are within these, and expressions were paid for accordingly (costOnFacts.ts). */
+  bounds?: Bounds | undefined;
 }
 
-function evaluateData(policies: CompiledPolicySet, facts: AdmissionFacts, { node, ends }: Circumstances, excepting: Excepting): Findings {
+function evaluateData(policies: CompiledPolicySet, facts: AdmissionFacts, { node, ends, bounds }: Circumstances, excepting: Excepting): Findings {
   const data = facts.data!;
   const agreementRequired = policies.clusters.some(({ name, spec }) => name === facts.cluster && spec.requireAgreement);
   const court = checkAgreements(policies, facts, data, agreementRequired);
-  const question: Question = { policies, facts, data, node: node ?? null, ends: ends ?? endsOfPod(facts), excepting, agreements: court.inForce };
+  const question: Question = { policies, facts, data, node: node ?? null, ends: ends ?? endsOfPod(facts), excepting, agreements: court.inForce, bounds };
   const biso = evaluateBiso(question);
   const flows = destinationsOf(facts, data).map((destination) => decideFlow(question, destination));
   const byRule = flows.filter(({ flow }) => flow.rule !== '');

@@ -1,12 +1,12 @@
 // CEL expressions of policies and rules: type-checked and their cost told when they are compiled, evaluated on recorded facts only.
 import type { ASTNode } from '@marcbachmann/cel-js';
-import { estimateCost, type CostEstimate, type Counting } from './expressionCost.js';
+import { estimateCost, MAX_EXPRESSION_COST, type CostEstimate, type Counting } from './expressionCost.js';
 import { withOwnFunctions, type Functions } from './expressionFunctions.js';
 import { nestingFault } from './expressionNesting.js';
 import { expressionFault, impossibleValue, membersOf, variablesOf, type ExpressionFault } from './expressionRules.js';
 import { firstLine, frugalRun, type Run } from './expressionRun.js';
 import { typeFault } from './expressionTypes.js';
-import { contextOf, environments, type Bounds, type ExpressionInput, type ExpressionUse } from './expressionVariables.js';
+import { BOUNDS, contextOf, environments, type Bounds, type ExpressionInput, type ExpressionUse } from './expressionVariables.js';
 
 export interface CompiledExpression {
   text: string;
@@ -27,7 +27,7 @@ export interface CompiledExpression {
   whenFalse: string;
   /** An upper bound of the steps it takes; whether they are too many is said where a policy is taken in (validatePolicy.ts). */
   cost(counting: Counting, bounds?: Bounds): CostEstimate;
-  /** Throws what CEL says when the facts lack something the expression needs. */
+  /** Throws what CEL says when the facts lack something the expression needs, and when it takes far more steps than its estimate. */
   holds(input: ExpressionInput): boolean;
 }
 export type Compilation = { ok: true; expression: CompiledExpression } | { ok: false; message: string; position: number | null };
@@ -46,6 +46,18 @@ function nodeNeed(tree: ASTNode): CompiledExpression['needsNode'] {
   return members.size === 1 && members.has('region') ? 'region' : 'node';
 }
 
+/** How many times its estimate an expression may take. Facts can be somewhat larger than recorded ones, as the labels of a pod that runs. */
+const SLACK = 4;
+
+/** One that version 1 of the ledger's rules took in can have any estimate. */
+function stepsAllowed(tree: ASTNode): (bounds: Bounds) => number {
+  const known = new WeakMap<Bounds, number>();
+  return (bounds) => {
+    if (!known.has(bounds)) known.set(bounds, SLACK * Math.min(estimateCost(tree, 'whole', bounds).steps, MAX_EXPRESSION_COST));
+    return known.get(bounds)!;
+  };
+}
+
 function compile(text: string, use: ExpressionUse, functions: Functions): Compilation {
   if (text.length > MAX_EXPRESSION_LENGTH) return refused(`is longer than ${MAX_EXPRESSION_LENGTH} characters`);
   try {
@@ -60,7 +72,8 @@ function compile(text: string, use: ExpressionUse, functions: Functions): Compil
     const constant = variablesOf(parsed.ast).size === 0;
     const ofPod = [...membersOf(parsed.ast, 'pod')];
     const run: Run = functions === 'former' ? parsed : frugalRun(withOwnFunctions(environments[use].parse(text)));
-    return { ok: true, expression: { text, needsNode: nodeNeed(parsed.ast), needsPod: ofPod.some((member) => member !== 'labels'), readsLabels: ofPod.includes('labels') || ofPod.includes('pod'), constant, mistake: impossibleValue(parsed.ast), whenFalse: constant && functions === 'own' ? 'it forbids everything that it matches' : `${text} does not hold`, cost: (counting, bounds) => estimateCost(parsed.ast, counting, bounds), holds: (input) => run(contextOf(input)) === true } };
+    const allowed = stepsAllowed(parsed.ast);
+    return { ok: true, expression: { text, needsNode: nodeNeed(parsed.ast), needsPod: ofPod.some((member) => member !== 'labels'), readsLabels: ofPod.includes('labels') || ofPod.includes('pod'), constant, mistake: impossibleValue(parsed.ast), whenFalse: constant && functions === 'own' ? 'it forbids everything that it matches' : `${text} does not hold`, cost: (counting, bounds) => estimateCost(parsed.ast, counting, bounds), holds: (input) => run(contextOf(input), allowed(input.bounds ?? BOUNDS)) === true } };
   } catch (error) {
     return refused(firstLine(error), positionOf(error));
   }

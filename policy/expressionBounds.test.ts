@@ -21,7 +21,7 @@ function fits(value: unknown, bound: Bound = { length: 1 }): boolean {
 
 function valueOf(run: Run): unknown {
   try {
-    return run(context);
+    return run(context, Infinity);
   } catch {
     return undefined;
   }

@@ -1,5 +1,6 @@
 // An upper bound of what an expression can cost on the largest facts the ledger records, told from its syntax tree before it is ever evaluated.
 import type { ASTNode } from '@marcbachmann/cel-js';
+import { LOOPS } from './expressionRules.js';
 import { BOUNDS, type Bound, type Bounds } from './expressionVariables.js';
 
 /** Steps of one expression; a step takes well under a microsecond. */
@@ -21,13 +22,12 @@ type Scope = Readonly<Record<string, Bound>>;
 const NONE: Bound = { length: 0 };
 const ONE: Bound = { length: 1 };
 /** Characters that one step compares or copies. */
-const TEXT_PER_STEP = 16;
-const LOOPS: readonly string[] = ['all', 'exists', 'exists_one', 'map', 'filter'];
+export const TEXT_PER_STEP = 16;
 const JOINS: readonly string[] = ['join', 'split'];
 const KEEPS_LENGTH: readonly string[] = ['substring', 'lowerAscii', 'upperAscii', 'trim'];
 const SCANS: readonly string[] = ['startsWith', 'endsWith', 'contains', 'indexOf', 'lastIndexOf', 'size', 'has', 'int', 'bool'];
 /** At worst what is looked for is compared anew at each place of the text. */
-const SEARCHES: readonly string[] = ['contains', 'indexOf', 'lastIndexOf'];
+export const SEARCHES: readonly string[] = ['contains', 'indexOf', 'lastIndexOf'];
 /** They take as long for one character as others for many. */
 const CHANGES_LETTERS: readonly string[] = ['lowerAscii', 'upperAscii'];
 const LONGEST_NUMBER = 20;
@@ -203,7 +203,7 @@ class Estimator {
     const inner: Scope = { ...scope, [variable]: range.item ?? ONE };
     const bodies = given.slice(1).map((body) => this.of(body, inner));
     const each = 1 + bodies.reduce((sum, { steps }) => sum + steps, 0);
-    const steps = over.steps + over.bound.length * each;
+    const steps = (this.measure === former ? 0 : 1) + over.steps + over.bound.length * each;
     if (!this.dearest || steps > this.dearest.steps) this.dearest = { steps, position };
     if (name === 'map') return { steps, bound: { length: over.bound.length, item: bodies.at(-1)?.bound ?? ONE } };
     return { steps, bound: name === 'filter' ? range : ONE };

@@ -12,6 +12,8 @@ export interface ExpressionInput {
   agreements: readonly AgreementFacts[];
   /** The flow that a TrafficRule is asked about; null for a BisoPolicy. */
   flow: FlowFacts | null;
+  /** Where the cost was estimated for smaller facts than the largest that there may be. */
+  bounds?: Bounds | undefined;
 }
 /** A policy's requirement may ask for the node; a TrafficRule's condition is about a flow, which has none. */
 export type ExpressionUse = 'requirement' | 'condition';

@@ -1,6 +1,7 @@
 // One question to the compliance pipeline: what is recorded, what is known beyond it, and the policies and exceptions it is asked under.
 import type { CompiledPolicySet, OtherEnd } from './compiledPolicySet.js';
 import type { Excepting } from './exceptions.js';
+import type { Bounds } from './expressionVariables.js';
 import type { AdmissionFacts, AgreementFacts, Classification, DataFacts, LiveFacts, NodeFacts } from './types.js';
 
 /** What is known of a flow's ends beyond their regions. */
@@ -22,6 +23,7 @@ export interface Question {
   excepting: Excepting;
   /** Agreements in force among those the data names. */
   agreements: readonly AgreementFacts[];
+  bounds?: Bounds | undefined;
 }
 
 /** Label by which a pod declares that it speaks only encrypted protocols; it cannot change after admission. */

@@ -70,8 +70,8 @@ function ask({ rule: { requirement }, expression }: CompiledBisoRule, { facts, d
 }
 
 export function evaluateBiso(question: Question): BisoFinding {
-  const { policies, facts, data, node, agreements, excepting } = question;
-  const input: ExpressionInput = { facts, node, agreements, flow: null };
+  const { policies, facts, data, node, agreements, excepting, bounds } = question;
+  const input: ExpressionInput = { facts, node, agreements, flow: null, bounds };
   const finding: BisoFinding = { violations: [], evaluated: [], allowedRegions: null };
   const others: Violation[] = [];
   for (const compiled of policies.bisoRulesFor(facts, data)) {

@@ -22,8 +22,8 @@ const LEAVES: Readonly<Record<string, readonly string[]>> = {
   'map<string>': ['pod.labels', 'namespaceObject.labels', 'node.labels'],
 };
 const STEPS: Readonly<Record<string, readonly string[]>> = {
-  bool: ['$string < $string', '$string in $list<string>', '$string in $map<string>', '$string.contains($string)', '($bool || $bool)'],
-  int: ['size($string)', '$string.indexOf($string)', '($int / 7)', '$Container.runAsUser'],
+  bool: ['$string < $string', '$string in $list<string>', '$string in $map<string>', '$string.contains($string)', '($bool || $bool)', '($list<string> == $list<string>)', '($map<string> != $map<string>)', '$list<string>.all(k, $bool)'],
+  int: ['size($string)', 'size($map<string>)', '$string.indexOf($string)', '($int / 7)', '$Container.runAsUser'],
   string: ['($T + $T)', 'string($int)', 'string($bool)', '$T.substring(0)', '$T.upperAscii()', '$T.trim()', '$list<string>.join()', '$list<string>.join($T)', '$Container.image', '$Container["kind"]', '$Agreement.name'],
   'list<string>': ['$string.split($string)', '$string.split("")', '$string.split("", 1000)', '$Container.probeHosts', '$Agreement.parties', '$map<string>.filter(k, true)', '$map<string>.map(k, k)'],
   list: ['($T + $T)', '[$I, $I]', '$T.filter(k, true)', '(false ? [] : $T)'],

@@ -45,7 +45,7 @@ export interface Matching {
   error?: string;
 }
 
-export function conditionsHold(compiled: CompiledTrafficRule, { facts, node, agreements, ends }: Question, flow: Pick<FlowFacts, 'sourceRegion' | 'destinationRegion' | 'destinationClassification'>): Matching {
+export function conditionsHold(compiled: CompiledTrafficRule, { facts, node, agreements, ends, bounds }: Question, flow: Pick<FlowFacts, 'sourceRegion' | 'destinationRegion' | 'destinationClassification'>): Matching {
   const { rule: { spec }, expression } = compiled;
   const { timeWindow } = spec.conditions ?? {};
   if (!liveConditionsHold(compiled, ends.live)) return { matches: false };
@@ -53,7 +53,7 @@ export function conditionsHold(compiled: CompiledTrafficRule, { facts, node, agr
   if (!expression) return { matches: true };
   if (!expression.ok) return { matches: true, error: expression.message };
   try {
-    return { matches: expression.expression.holds({ facts, node, agreements, flow: flowFactsOf(flow, ends.live) }) };
+    return { matches: expression.expression.holds({ facts, node, agreements, flow: flowFactsOf(flow, ends.live), bounds }) };
   } catch (error) {
     return { matches: true, error: firstLine(error) };
   }

@@ -1,7 +1,8 @@
 // Policy changes by vote: each proposal carries the list of running workloads whose light it would change, computed by every validator (agreement 5.3, 7.2).
-import { costOfVerdicts } from '../../../../policy/costOnFacts.js';
+import { boundsOf, costOfVerdicts } from '../../../../policy/costOnFacts.js';
 import { evaluate } from '../../../../policy/evaluate.js';
-import type { AdmissionFacts, PolicySet } from '../../../../policy/types.js';
+import type { Bounds } from '../../../../policy/expressionVariables.js';
+import type { AdmissionFacts, PolicySet, Verdict } from '../../../../policy/types.js';
 import { stateKeys, type AdmissionRecord, type NodeRecord, type SchedulingDecision } from '../../../types.js';
 import type { AffectedWorkloads, PolicyChange, ProposalContent } from '../../../governanceTypes.js';
 import { Refusal } from '../../ledgerError.js';
@@ -33,11 +34,13 @@ function affected(state: Overlay, block: BlockContext, { changes }: Content): Af
   const after = changes.reduce(changedPolicies, before);
   const list: AffectedWorkloads['list'] = [];
   const running = runningPods(state).map((decision) => ({ ...decision, facts: { ...state.read<AdmissionRecord>(stateKeys.admission(decision.pod.uid))!.facts, time: block.timestamp } }));
-  if (protocolAt(state, block.height) >= 2) mustBeCheap(changes, before, running.map(({ facts }) => facts));
+  const requests = running.map(({ facts }) => facts);
+  const bounds = protocolAt(state, block.height) >= 2 ? boundsOf(before.agreements, requests) : undefined;
+  if (bounds) mustBeCheap(changes, requests, bounds);
   let changed = 0;
   for (const { pod, targetNode, facts } of running) {
     const region = state.read<NodeRecord>(stateKeys.node(targetNode))?.region;
-    const [from, to] = [lightOf(before, facts, region), lightOf(after, facts, region)];
+    const [from, to] = [lightOf(evaluate(before, facts, { bounds }), region), lightOf(evaluate(after, facts, { bounds }), region)];
     if (from === to) continue;
     changed += 1;
     if (list.length < MAX_LISTED) list.push({ pod, from, to });
@@ -46,8 +49,8 @@ function affected(state: Overlay, block: BlockContext, { changes }: Content): Af
 }
 
 /** What is in force was weighed when it was taken in; this comes from anybody, and is evaluated for all pods at once. */
-function mustBeCheap(changes: readonly PolicyChange[], { agreements }: PolicySet, requests: readonly AdmissionFacts[]): void {
-  const steps = costOfVerdicts(changes.flatMap((change) => ('spec' in change ? [change.spec] : [])), agreements, requests);
+function mustBeCheap(changes: readonly PolicyChange[], requests: readonly AdmissionFacts[], bounds: Bounds): void {
+  const steps = costOfVerdicts(changes.flatMap((change) => ('spec' in change ? [change.spec] : [])), requests, bounds);
   if (steps <= MAX_STEPS) return;
   const cure = 'change fewer policies at once, or let their loops run over shorter lists';
   throw new Refusal('LimitReached', `evaluating the changes for the ${requests.length} pods that run may take ${steps} steps, more than ${MAX_STEPS}; ${cure}`);
@@ -65,8 +68,7 @@ function runningPods(state: Overlay): SchedulingDecision[] {
 }
 
 /** Where it runs counts too: a pod on a node in a region that is not allowed would not be placed there again. */
-function lightOf(set: PolicySet, facts: AdmissionFacts, region: string | undefined): string {
-  const { light, decision, allowedRegions } = evaluate(set, facts);
+function lightOf({ light, decision, allowedRegions }: Verdict, region: string | undefined): string {
   const outside = region !== undefined && allowedRegions !== null && !allowedRegions.includes(region);
   return decision === 'refuse' || outside ? 'Red' : light;
 }
