@@ -50,7 +50,7 @@ describe('the meter', () => {
     expect([steps - 1, steps].map((limit) => isStopped(second, large, limit))).toEqual([true, false]);
   });
 
-  it.each(['$ || true', '!($ && false)', '[1, 2].exists(n, n == 2 || $)'.replace('n == 2 || $', '$ || n == 2'), '[0, 1].all(n, 1 / n > 0 && $)'])('is not passed over by %s, as other faults are', (form) => {
+  it.each(['$ || true', '!($ && false)', '[1, 2].exists(n, $ || n == 2)', '[0, 1].all(n, 1 / n > 0 && $)'])('is not passed over by %s, as other faults are', (form) => {
     expect(isStopped(runOf(form.replace('$', 'pod.images.all(i, true)')), large, 50)).toBe(true);
   });
 

@@ -23,6 +23,7 @@ export type RefusalCode =
   | 'RequiredByAgreement'
   | 'MissingSignature'
   | 'BadPartySignature'
+  | 'NameTaken'
   | 'AgreementEnded'
   | 'UnknownPolicy'
   | 'UnknownTarget'

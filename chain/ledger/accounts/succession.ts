@@ -16,6 +16,14 @@ interface Succession {
   to: string;
 }
 
+const successorKey = (account: string): string => `successor/${account}`;
+
+/** The key that has taken its place, also by way of others; itself if it was never replaced. */
+export function heirOf(state: Overlay, account: string): string {
+  const successor = state.read<Pick<Succession, 'to'>>(successorKey(account));
+  return successor ? heirOf(state, successor.to) : account;
+}
+
 export function takeOver(state: Overlay, block: BlockContext, { from, to }: Succession): void {
   endWhatNeedsTheKey(state, block, from);
   const { name, balance, stake } = accountOf(state, from);
@@ -24,6 +32,9 @@ export function takeOver(state: Overlay, block: BlockContext, { from, to }: Succ
   move(state, { stake: from }, { stake: to }, stake);
   state.write(stateKeys.account(from), { name, roles: [], balance: 0, stake: 0 } satisfies AccountRecord);
   for (const node of allNodes(state)) if (node.operator === from) state.write(stateKeys.node(node.name), { ...node, operator: to });
+  state.write(successorKey(from), { to });
+  // A key that comes back has no successor any more, so that they never go round.
+  state.remove(successorKey(to));
   passOnUnbonding(state, from, to);
   for (const id of awaited(state, 'slash')) passOnSlash(state, `slash/${id}`, { from, to });
   for (const id of awaited(state, 'case')) passOnCase(state, `case/${id}`, { from, to });

@@ -16,6 +16,7 @@ import { protocolAt } from '../protocol/protocol.js';
 import type { Overlay } from '../state.js';
 import { agreementHash, agreementMessage } from './agreementHash.js';
 import { deployedAt, recordVersion } from './agreementVersions.js';
+import { claimNames } from './partyNames.js';
 
 const MAX_AGREEMENTS = MAX_MEMBERS / 2;
 /** Of a party that deploys them itself. */
@@ -33,6 +34,7 @@ function deploy({ payload, body, state, block }: Operation<'agreement.deploy'>):
   mustBeValidAt(block.timestamp, spec);
   mustHavePolicies(state, spec);
   mustLeaveRoom(state, block, payload, body.sender);
+  claimNames(state, block, spec);
   const { agreementId, version } = spec;
   state.write(stateKeys.agreement(hash), {
     agreementId,

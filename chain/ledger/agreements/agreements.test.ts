@@ -141,10 +141,11 @@ describe('agreement.deploy', () => {
   });
 
   it('leaves room for policies, since protocol version 2', () => {
+    deploy({ spec: agreementSpec({ version: '0.9' }) }, 'former');
     const key = stateKeys.policySet(policyPointer(chain.state).policyHeight);
-    const record = chain.record<PolicySetRecord>(key)!;
-    const ended = Array.from({ length: MAX_MEMBERS / 2 }, (_, i) => ({ ...record.members[0]!, kind: 'Agreement', name: `made-up-${i}`, state: 'Terminated' }));
-    chain.state.apply([[key, canonicalJson({ ...record, members: [...ended, ...record.members] })], [governanceKeys.protocol, canonicalJson({ version: 2, next: null })]]);
+    const { members, ...record } = chain.record<PolicySetRecord>(key)!;
+    const ended = Array.from({ length: MAX_MEMBERS / 2 }, (_, i) => ({ ...members.find(({ name }) => name === 'former')!, name: `made-up-${i}`, state: 'Terminated' }));
+    chain.state.apply([[key, canonicalJson({ ...record, members: [...ended, ...members.filter(({ name }) => name !== 'former')] })], [governanceKeys.protocol, canonicalJson({ version: 2, next: null })]]);
     expect(deploy()).toMatchObject({ outcome: 'refused', code: 'LimitReached' });
     expect(deploy({}, 'made-up-7')).toMatchObject({ code: 'Deployed' });
   });

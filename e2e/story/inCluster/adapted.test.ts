@@ -62,4 +62,8 @@ describe('an example in a cluster that others use', () => {
   it('is a version of the agreement that the chain has not seen, valid as long as it is told', () => {
     expect(adapted(example('40-payments-agreement.yaml'), here).spec).toMatchObject({ agreementId: `payments-processing-${here.clusterId}`, terms: here.agreement });
   });
+
+  it('takes the names of no real parties, which are one key’s for ever', () => {
+    expect(adapted(example('40-payments-agreement.yaml'), here).spec).toMatchObject({ parties: [{ name: `bank-${here.clusterId}` }, { name: `processor-${here.clusterId}` }] });
+  });
 });

@@ -10,7 +10,7 @@ export interface Adaptation {
   container: Readonly<Record<string, unknown>>;
   /** Of this cluster's chain. */
   validators: { endpoints: readonly string[]; finalityThreshold: number };
-  /** One for each telling: the chain takes no cluster and no version of an agreement twice. */
+  /** One for each telling: the chain takes no cluster and no version of an agreement twice, and no party's name with another key. */
   clusterId: string;
   /** RFC 3339. */
   agreement: { validFrom: string; validUntil: string };
@@ -22,6 +22,8 @@ const ABROAD = 'EU';
 const REAL_NODE = 'enc.metanode.io/runtime';
 
 export const namedIn = (namespace: string, name: string): string => `${namespace}-${name}`;
+
+export const partyIn = (clusterId: string, party: string): string => `${party}-${clusterId}`;
 
 /** The home and the EU change places. */
 const moved = <T>(value: T, home: string): T =>
@@ -64,6 +66,7 @@ const clusterWide: Record<string, (spec: Fields, adaptation: Adaptation, named: 
   Agreement(spec, { agreement, clusterId }, named) {
     const terms = part(spec.terms);
     spec.agreementId = `${spec.agreementId as string}-${clusterId}`;
+    for (const party of spec.parties as Fields[]) party.name = partyIn(clusterId, party.name as string);
     Object.assign(terms, agreement, { requiredPolicies: named(terms.requiredPolicies) });
   },
 };

@@ -13,7 +13,7 @@ import { waitFor } from '../../stack/waitFor.js';
 import type { StoryObject } from '../clusterAccess.js';
 import type { StoryContext } from '../fact.js';
 import { openStoryChain } from '../storyChain.js';
-import { adapted, namedIn } from './adapted.js';
+import { adapted, namedIn, partyIn } from './adapted.js';
 import { apiAccess } from './apiAccess.js';
 import type { InClusterOptions } from './config.js';
 
@@ -37,13 +37,13 @@ export async function openInCluster({ endpoints, genesisFile, namespace, image, 
   const api = kubeApiFor(kubeconfig, (warning) => heard.push(warning));
   mkdirSync(workDir, { recursive: true });
   const keyFile = (party: string) => path.join(workDir, `${party}.key`);
-  for (const party of PARTIES) writeFileSync(keyFile(party), JSON.stringify(generateEd25519()), { mode: 0o600 });
+  const clusterId = randomUUID();
+  for (const party of PARTIES) writeFileSync(keyFile(partyIn(clusterId, party)), JSON.stringify(generateEd25519()), { mode: 0o600 });
   const { metadata } = await api.get<{ metadata: { uid: string } }>(RESOURCES.Namespace.path(namespace));
   const chain = await openStoryChain({ endpoints, genesisFile, kubeconfig: kubeconfig ?? ownKubeconfig(workDir, namespace) });
   const regions = await regionsOf(chain);
   const home = regions.includes('EU') ? 'EU' : (regions[0] ?? 'EU');
   const container = { image, imagePullPolicy, command: COMMAND, securityContext: RESTRICTED, resources: { requests: { cpu: '10m', memory: '64Mi' }, limits: { memory: '128Mi' } } };
-  const clusterId = randomUUID();
   return {
     ...chain,
     access: apiAccess(api, namespace, () => heard.splice(0)),

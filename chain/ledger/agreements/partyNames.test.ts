@@ -1,0 +1,56 @@
+import { beforeEach, describe, expect, it } from 'vitest';
+import { signAgreement } from '../../client/agreementSignatures.js';
+import type { ProposalContent } from '../../governanceTypes.js';
+import { GovernedChain, governedGenesis } from '../testing/governedChain.js';
+import { agreementDeploy, agreementSpec, policyPut, uidOf } from '../testing/samplePayloads.js';
+import { keyOf } from '../testing/testGenesis.js';
+
+let chain: GovernedChain;
+let version = 0;
+function start(protocol: 1 | 2): void {
+  chain = new GovernedChain(governedGenesis(protocol === 2 ? { protocol } : {}));
+  chain.run('operator', 'policy.put', policyPut());
+}
+beforeEach(() => start(2));
+
+/** With `processor`, which sends it. `key` names whose key signs as `name`. */
+function deploy(name: string, key: string) {
+  const parties = [{ name, role: 'party', publicKey: keyOf(key).publicKey }, { name: 'processor', role: 'party', publicKey: keyOf('processor').publicKey }];
+  const spec = [key, 'processor'].reduce((signed, signer) => signAgreement(signed, keyOf(signer)), agreementSpec({ parties, version: `${(version += 1)}` }, []));
+  return chain.run('processor', 'agreement.deploy', agreementDeploy(`terms-${version}`, { spec }));
+}
+const decide = (content: ProposalContent) => chain.vote(chain.propose(content, 'processor').transactionId, [0, 1, 2]).at(-1)!;
+const replace = (from: string, to: string) => expect(decide({ kind: 'AccountRoles', account: keyOf(to).publicKey, roles: ['party'], replaces: keyOf(from).publicKey })).toMatchObject({ code: 'Executed' });
+
+describe('a party’s name', () => {
+  it('is that of its account in the genesis, before it has signed anything', () => {
+    expect(deploy('bank', 'made-up')).toMatchObject({ outcome: 'refused', code: 'NameTaken', reason: expect.stringContaining(`bank is the name of key ${keyOf('bank').publicKey}`) as string });
+    expect(deploy('bank', 'bank').code).toBe('Deployed');
+  });
+
+  it('is otherwise of who signs first, also when that agreement has ended and is gone', () => {
+    expect(deploy('clinic', 'bank').code).toBe('Deployed');
+    const name = `terms-${version}`;
+    const codes = ['bank', 'processor', 'operator'].map((actor) => chain.run(actor, 'agreement.terminate', { name, uid: uidOf(name), reason: 'end' }).code);
+    expect(codes).toEqual(['TerminationAsked', 'Terminated', 'Removed']);
+    expect(deploy('clinic', 'made-up').code).toBe('NameTaken');
+    expect(deploy('clinic', 'bank').code).toBe('Deployed');
+  });
+
+  it('goes with a key that the validators replace, and back', () => {
+    deploy('bank', 'bank');
+    replace('bank', 'second');
+    replace('second', 'third');
+    expect(['bank', 'second', 'third'].map((key) => deploy('bank', key).code)).toEqual(['NameTaken', 'NameTaken', 'Deployed']);
+    replace('third', 'bank');
+    expect(['third', 'bank'].map((key) => deploy('bank', key).code)).toEqual(['NameTaken', 'Deployed']);
+  });
+
+  it('is anybody’s under version 1, and afterwards of one of those who had it', () => {
+    start(1);
+    expect(['first', 'second'].map((key) => deploy('clinic', key).code)).toEqual(['Deployed', 'Deployed']);
+    expect(decide({ kind: 'SecurityPatch', version: 2, height: 1 })).toMatchObject({ code: 'Executed' });
+    for (let i = 0; i < 2; i++) chain.pass(1_000);
+    expect(['made-up', 'second', 'first'].map((key) => deploy('clinic', key).code)).toEqual(['NameTaken', 'Deployed', 'NameTaken']);
+  });
+});

@@ -1,0 +1,33 @@
+// A party's name stands for one key, since protocol version 2. Namespaces and policies know parties by name: whoever could sign under another's could agree to anything for it (ADR 3).
+import type { AgreementSpec } from '../../../api/index.js';
+import { heirOf } from '../accounts/succession.js';
+import { Refusal } from '../ledgerError.js';
+import type { BlockContext } from '../operation.js';
+import { currentMembers, specAt } from '../policySet/policySet.js';
+import { protocolAt } from '../protocol/protocol.js';
+import type { Overlay } from '../state.js';
+
+interface PartyRecord {
+  publicKey: string;
+}
+const partyKey = (name: string): string => `party/${name}`;
+
+/** Whom the genesis and the agreements of protocol version 1 call so; one name can have had several keys there. */
+function earlierParties(state: Overlay, { genesis }: BlockContext): readonly { name: string; publicKey: string }[] {
+  const agreements = currentMembers(state).filter(({ kind }) => kind === 'Agreement');
+  return [...genesis.accounts.filter(({ roles }) => roles.includes('party')), ...agreements.flatMap(({ hash }) => specAt<AgreementSpec>(state, hash).parties)];
+}
+
+/** A name that nobody has had is its key's from now on. Throws Refusal 'NameTaken'. */
+export function claimNames(state: Overlay, block: BlockContext, { parties }: AgreementSpec): void {
+  if (protocolAt(state, block.height) < 2) return;
+  let earlier: ReturnType<typeof earlierParties> | undefined;
+  for (const { name, publicKey } of parties) {
+    const record = state.read<PartyRecord>(partyKey(name));
+    const holders = record ? [record] : (earlier ??= earlierParties(state, block)).filter((party) => party.name === name);
+    const keys = holders.map((holder) => heirOf(state, holder.publicKey));
+    if (keys.length > 0 && !keys.includes(publicKey))
+      throw new Refusal('NameTaken', `spec.parties: ${name} is the name of key ${keys[0]!} on this chain, not of ${publicKey}; sign with that key, give the party another name, or have the validators replace the key (AccountRoles)`);
+    if (!record) state.write(partyKey(name), { publicKey } satisfies PartyRecord);
+  }
+}
