@@ -6,10 +6,10 @@ import type { CheckContext } from './checks/check.js';
 import { orNothing } from './ownObjects.js';
 
 /** Asked live: another of the same name may have come since. */
-export function liveObjects(api: KubeApi): Pick<CheckContext, 'podUid' | 'workload'> {
+export function liveObjects(api: KubeApi): Pick<CheckContext, 'pod' | 'workload'> {
   const live = (kind: 'Pod' | 'Workload', namespace: string, name: string) => orNothing(404, api.get<KubeObject>(RESOURCES[kind].path(name, namespace)));
   return {
-    podUid: async (namespace, name) => (await live('Pod', namespace, name))?.metadata?.uid,
+    pod: (namespace, name) => live('Pod', namespace, name),
     workload: (namespace, name) => live('Workload', namespace, name),
   };
 }

@@ -22,6 +22,16 @@ describe('a Proposal', () => {
     ['with two contents', changed((spec) => (spec.content.termination = { cause: 'voluntary' })), ['spec.content']],
   ])('%s', (_what, object, expected) => expect(paths(validateProposal(object, sample('Proposal'))).slice(0, 1)).toEqual(expected));
 
+  it.each<[action: 'putRule' | 'putPolicy', spec: object, fault: string | undefined]>([
+    ['putRule', sample('TrafficRule').spec, undefined],
+    ['putPolicy', sample('BisoPolicy').spec, undefined],
+    ['putRule', { ...sample('TrafficRule').spec, priority: 1.5 }, 'priority'],
+    ['putPolicy', { ...sample('BisoPolicy').spec, rules: Array<object>(1_000).fill({}) }, 'rules'],
+  ])('holds what it would put to that kind’s schema: %s', (action, spec, fault) => {
+    const object = changed((own) => (own.content = { policyChange: { changes: [{ do: action, name: 'a', spec: spec as never }] } }));
+    expect(paths(validateProposal(object))).toEqual(fault ? [`spec.content.policyChange.changes[0].spec.${fault}`] : []);
+  });
+
   it('a draft can be changed', () => {
     const draft = changed((spec) => (delete spec.signature, delete spec.proposer, delete spec.serial, (spec.votes = [])));
     expect(validateProposal(sample('Proposal'), draft)).toEqual([]);

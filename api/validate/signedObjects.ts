@@ -12,12 +12,21 @@ function changedErrors<S extends { signature?: string }>(spec: S, old: S | undef
   return changed === undefined ? [] : [{ path: `spec.${changed}`, value: spec[changed], message: 'cannot be changed once it is signed', cure }];
 }
 
+/** Its schema leaves open what a proposal would put; that is hashed for the signature and filled with defaults. */
+function proposedErrors({ content }: Proposal['spec']): FieldError[] {
+  return (content.policyChange?.changes ?? []).flatMap(({ do: action, spec }, index) => {
+    const errors = spec === undefined ? [] : schemaErrors(action === 'putRule' ? 'TrafficRule' : 'BisoPolicy', { spec }, 'first');
+    return errors.map((error) => ({ ...error, path: `spec.content.policyChange.changes[${index}].${error.path}` }));
+  });
+}
+
 export function validateProposal(object: Proposal, old?: Proposal): FieldError[] {
   const shape = schemaErrors('Proposal', object);
   if (shape.length > 0) return shape;
   const spec = withDefaults('Proposal', object.spec);
   return [
     ...(Object.keys(spec.content).length === 1 ? [] : [{ path: 'spec.content', value: Object.keys(spec.content).join(), message: 'has not exactly one member', cure: 'propose one thing in each object' }]),
+    ...proposedErrors(spec),
     ...duplicateErrors('spec.votes', spec.votes, 'validator', 'keep the last vote of each validator'),
     ...changedErrors(spec, old && withDefaults('Proposal', old.spec), ['title', 'reason', 'content', 'proposer', 'serial'], 'make another Proposal'),
   ];

@@ -18,9 +18,8 @@ export interface CheckContext {
   namespaces(): Promise<{ name: string; labels: Record<string, string> }[]>;
   /** Besides the control plane's: whose pods may reach into their nodes, and wait for no answer. */
   hostNamespaces: readonly string[];
-  /** Of a pod as the API server has it now; undefined when there is none. */
-  podUid(namespace: string, name: string): Promise<string | undefined>;
-  /** As the API server has it now; undefined when there is none. */
+  /** Both as the API server has it now; undefined when there is none. */
+  pod(namespace: string, name: string): Promise<AdmissionRequest['object'] | undefined>;
   workload(namespace: string, name: string): Promise<AdmissionRequest['object'] | undefined>;
   /** Milliseconds since the epoch. */
   now(): number;

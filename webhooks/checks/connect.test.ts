@@ -1,7 +1,7 @@
 // Whose data a connection carries: that of the pod it leads to, however the request names it.
 import { expect, it } from 'vitest';
 import { stateKeys } from '../../chain/types.js';
-import { aTrafficRule, someFacts } from '../../policy/testing/builders.js';
+import { aNode, aPolicy, aRule, aTrafficRule, someFacts } from '../../policy/testing/builders.js';
 import { answerValidating } from '../answer.js';
 import { policySet, testContext, testRequest } from '../testing/samples.js';
 import { ScriptedChain } from '../testing/scriptedChain.js';
@@ -41,6 +41,24 @@ it.each<[string, Record<string, string>, boolean]>([
   context.client.records.set(stateKeys.admission('cart-uid'), { facts: someFacts({ time: context.now() - 3_600_000 }), policyHeight: 5, verdictId: '', height: 1 });
   const facts = await checkConnect(testRequest({ operation: 'CONNECT', subResource: 'exec', name: 'cart', object: null, groups: ['enc.metanode.io:region:US'] }), context);
   expect(facts?.guards.map(({ name }) => name)).toEqual(open ? [] : ['ObligationUnkept']);
+});
+
+const pii = { podSelector: { matchLabels: { pii: 'true' } } };
+const onPciNodes = aPolicy('pci', { rules: [aRule({ match: { nodeSelector: { matchLabels: { pci: 'true' } } }, requirement: { regions: ['EU'] } })] });
+it.each<[what: string, members: Parameters<typeof policySet>[0], refusal: string]>([
+  ['a Red rule selects by a label that it got later', { rules: [aTrafficRule('open', { priority: 1 }), aTrafficRule('pii-stays', { priority: 2, light: 'Red', source: pii })] }, 'TrafficRule pii-stays'],
+  ['that label brings an obligation', { rules: [aTrafficRule('open', { priority: 1 }), aTrafficRule('slowly', { priority: 2, light: 'Yellow', source: pii, obligations: [{ type: 'rate-limit', parameters: {} }] })] }, 'only under rate-limit'],
+  ['a policy about its node keeps the data in the EU', { policies: [onPciNodes] }, 'the data is sent to US, outside EU'],
+])('a connection to a pod is refused when %s', async (_, members, refusal) => {
+  const answerFor = async (labels: Record<string, string>) => {
+    const pod = { metadata: { uid: 'cart-uid', labels }, spec: { nodeName: 'eu-1' } };
+    const context = { ...testContext(new ScriptedChain(policySet({ policies: [], rules: [aTrafficRule('open')], ...members }))), pod: () => Promise.resolve(pod) };
+    context.client.records.set(stateKeys.admission('cart-uid'), { facts: someFacts(), policyHeight: 5, verdictId: '', height: 1 });
+    context.client.records.set(stateKeys.node('eu-1'), aNode('eu-1', { labels }));
+    return (await answerValidating(testRequest({ operation: 'CONNECT', subResource: 'exec', object: null, groups: ['enc.metanode.io:region:US'] }), context)).answer;
+  };
+  expect(await answerFor({})).toMatchObject({ allowed: true });
+  expect(await answerFor({ pii: 'true', pci: 'true' })).toMatchObject({ allowed: false, message: expect.stringContaining(refusal) as string });
 });
 
 it.each([

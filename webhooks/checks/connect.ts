@@ -1,13 +1,14 @@
 // Exec, attach, port-forward and proxies: a connection carries a pod's data to whoever opened it, so it is judged as a flow to that person's region.
 import { REGION_GROUP, REGIONS } from '../../api/labels.js';
 import { recipientFault } from '../../api/noticeRecipient.js';
-import { stateKeys, type AdmissionRecord } from '../../chain/types.js';
+import { stateKeys, type AdmissionRecord, type NodeRecord } from '../../chain/types.js';
 import { evaluate } from '../../policy/evaluate.js';
+import type { PodLike } from '../../policy/pod/podLike.js';
 import { endOf } from '../../policy/trafficLight/endOf.js';
-import type { AdmissionFacts, Obligation, PolicySet, Violation } from '../../policy/types.js';
+import type { AdmissionFacts, NodeFacts, Obligation, PolicySet, Violation } from '../../policy/types.js';
 import { guard } from '../../policy/violation.js';
 import type { AdmissionRequest } from '../admission/review.js';
-import { factsOf, type Check, type Hint } from './check.js';
+import { factsOf, type Check, type CheckContext, type Hint } from './check.js';
 import { enforcementOf } from './enforcement.js';
 import { connectionOutside } from './outside.js';
 
@@ -40,10 +41,29 @@ const isKept = (obligation: Obligation, admitted: number, now: number): boolean 
   (obligation.type === 'notify' && recipientFault(obligation.parameters.to) === undefined) ||
   (obligation.type === 'expire' && endOf(obligation, admitted) > now);
 
-/** `admitted`: when the pod was, ms since the epoch. */
-function unkept(set: PolicySet, facts: AdmissionFacts, admitted: number): Violation[] {
-  const found = evaluate(set, facts).obligations.filter((obligation) => !isKept(obligation, admitted, facts.time));
-  return found.map(({ type, rule }) => guard('ObligationUnkept', `TrafficRule ${rule} lets the pod's data go there only under ${type}, which nothing enforces for a connection through the API server`, 'connect from a region to which the flow is Green'));
+/** What a verdict does not record of a pod. */
+interface Running {
+  /** When it was, ms since the epoch. */
+  admitted: number;
+  labels: Readonly<Record<string, string>>;
+  node: NodeFacts | undefined;
+}
+
+async function runningAs(pod: PodLike, { facts }: AdmissionRecord, { client }: CheckContext): Promise<Running> {
+  const nodeName = pod.spec?.nodeName;
+  const node = nodeName ? (await client.getState<NodeRecord>(stateKeys.node(nodeName))).value : undefined;
+  return { admitted: facts.time, labels: pod.metadata?.labels ?? facts.pod?.labels ?? {}, node };
+}
+
+/** What the recorded facts do not refuse by themselves. As the operator does, it judges the pod on its node, by the labels that it was admitted with and by those that it has. */
+function guardsOf(set: PolicySet, facts: AdmissionFacts, { admitted, labels, node }: Running): Violation[] {
+  const recorded = evaluate(set, facts);
+  if (recorded.decision === 'refuse') return [];
+  const there = [facts, { ...facts, pod: facts.pod && { ...facts.pod, labels } }].map((one) => evaluate(set, one, node ? { node } : {}));
+  const refused = there.find(({ decision }) => decision === 'refuse');
+  if (refused) return refused.violations.filter(({ action }) => action !== 'audit');
+  const unkept = [recorded, ...there].map(({ obligations }) => obligations.filter((obligation) => !isKept(obligation, admitted, facts.time))).find((found) => found.length > 0) ?? [];
+  return unkept.map(({ type, rule }) => guard('ObligationUnkept', `TrafficRule ${rule} lets the pod's data go there only under ${type}, which nothing enforces for a connection through the API server`, 'connect from a region to which the flow is Green'));
 }
 
 /** A proxy names a pod as NAME, NAME:PORT or SCHEME:NAME:PORT. */
@@ -56,13 +76,14 @@ export const checkConnect: Check = async (asked, context) => {
   const request = { ...asked, name: podNamed(asked.name) };
   const enforcement = await enforcementOf(request.namespace, context);
   if (!enforcement) return connectionOutside(request, context);
-  const uid = (await context.podUid(request.namespace, request.name)) ?? '';
+  const pod = await context.pod(request.namespace, request.name);
+  const uid = pod?.metadata?.uid ?? '';
   const admission = uid === '' ? undefined : (await context.client.getState<AdmissionRecord>(stateKeys.admission(uid))).value;
   const object = { kind: 'Pod', namespace: request.namespace, name: request.name, uid, specHash: admission?.facts.object.specHash ?? '' };
-  const known = admission?.facts.data ? flowOf(admission, request.groups) : { guards: [nothingKnown(request)] };
-  const given = { ...enforcement, object, ...known };
-  const facts = factsOf(request, context, given);
-  return factsOf(request, context, { ...given, guards: [...facts.guards, ...unkept(context.client.policySet(), facts, admission?.facts.time ?? 0)] });
+  if (!admission?.facts.data) return factsOf(request, context, { ...enforcement, object, guards: [nothingKnown(request)] });
+  const running = await runningAs(pod as PodLike, admission, context);
+  const given = { ...enforcement, object, ...flowOf(admission, request.groups) };
+  return factsOf(request, context, { ...given, guards: guardsOf(context.client.policySet(), factsOf(request, context, given), running) });
 };
 
 /** A Service stands for whichever pod answers, so nobody can say what data the connection would carry. */

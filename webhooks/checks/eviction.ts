@@ -7,7 +7,7 @@ export const checkEviction: Check = async (request, context) => {
   const enforcement = await enforcementOf(request.namespace, context);
   if (!enforcement) return null;
   const name = request.name || request.object?.metadata?.name || 'pod';
-  const uid = (await context.podUid(request.namespace, name)) ?? '';
+  const uid = (await context.pod(request.namespace, name))?.metadata?.uid ?? '';
   const namespace = { name: request.namespace, labels: recordedLabels(enforcement.namespace.labels, context) };
   return factsOf(request, context, { ...enforcement, namespace, object: { kind: 'Eviction', namespace: request.namespace, name, uid, specHash: '' } });
 };

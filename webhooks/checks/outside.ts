@@ -47,7 +47,7 @@ export async function podOutside(request: AdmissionRequest, context: CheckContex
 export async function connectionOutside(request: AdmissionRequest, context: CheckContext): Promise<AdmissionFacts | null> {
   const { namespace: name, name: pod } = request;
   if (!holdsNobodyUp(name, context) || nothingToReach(context)) return null;
-  const object = { kind: 'Pod', namespace: name, name: pod, uid: (await context.podUid(name, pod)) ?? '', specHash: '' };
+  const object = { kind: 'Pod', namespace: name, name: pod, uid: (await context.pod(name, pod))?.metadata?.uid ?? '', specHash: '' };
   const reaches = guard('ControlPlaneConnection', `a connection into pod ${name}/${pod} reaches what enforcement rests on`, '');
   return factsOf(request, context, { namespace: { name, labels: await labelsOutside(name, context) }, object, guards: [noted(reaches)] });
 }

@@ -137,6 +137,13 @@ describe('checkResource', () => {
     });
   });
 
+  it('lets a Workload that is refused by now shrink, but neither grow nor change besides', async () => {
+    const refused = (changes: object) => workload({ agreementRefs: ['ended'], ...changes });
+    const oldObject = resourceRequest('Workload', refused({ replicas: 10 })).object;
+    const updated = async (changes: object) => (await asked(resourceRequest('Workload', refused(changes), { operation: 'UPDATE', oldObject })))?.decision;
+    expect(await Promise.all([{ replicas: 5 }, { replicas: 0 }, { replicas: 11 }, { replicas: 5, operationType: 'Transfer' }].map(updated))).toEqual(['allow', 'allow', 'refuse', 'refuse']);
+  });
+
   it('takes members that are null for left out', async () => {
     const nulls = { volumes: null, tolerations: null, initContainers: null, affinity: null, securityContext: null, containers: [{ name: 'a', image: 'i', resources: null, securityContext: null, ports: null }] };
     expect(await asked(resourceRequest('Workload', ofPod(nulls)))).toMatchObject({ decision: 'allow' });
@@ -169,6 +176,10 @@ describe('checkResource', () => {
         message: expect.stringMatching(/RequiredByAgreement.*payments-agreement/) as string,
       });
       expect((await asked(asking, ended()))?.decision ?? 'not asked').not.toBe('refuse');
+    });
+
+    it('is held before its agreement begins, as the ledger holds it', async () => {
+      expect(await asked(request('DELETE', null), { ...testContext(), now: () => 0 })).toMatchObject({ decision: 'refuse' });
     });
 
     it('may have other labels; others may be deleted', async () => {

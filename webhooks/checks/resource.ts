@@ -1,4 +1,5 @@
 // The custom resources: what their schema cannot say, what the ledger would refuse, and who may write their status.
+import { isDeepStrictEqual } from 'node:util';
 import { otherThanAgreed } from '../../api/agreementSubject.js';
 import { withDefaults } from '../../api/defaults.js';
 import { showValue, type FieldError } from '../../api/fieldError.js';
@@ -13,7 +14,6 @@ import { exceptionSignatureErrors } from '../../chain/client/exceptionSignatures
 import { hashOfJson } from '../../chain/client/hashOfJson.js';
 import { proposalSignatureErrors } from '../../chain/client/proposalObject.js';
 import { foreignRegions } from '../../policy/contradictions.js';
-import { inForce } from '../../policy/court/checkAgreements.js';
 import { idleRules } from '../../policy/idleRules.js';
 import { missingApprovals } from '../../policy/missingApprovals.js';
 import { asCreated } from '../../policy/pod/asCreated.js';
@@ -60,12 +60,9 @@ function meaningErrors(resource: Resource, chainId: string): FieldError[] {
   }
 }
 
-/** Agreements in force that require the policy unchanged (docs/adr/0003). */
-export function requiredBy(set: PolicySet, policy: string, time: number): string[] {
-  return set.agreements
-    .filter((agreement) => inForce(agreement, time) && agreement.spec.terms.requiredPolicies.includes(policy))
-    .map(({ name }) => name);
-}
+/** Agreements that require the policy unchanged (docs/adr/0003): from their deployment on, also before they begin. */
+const requiredBy = ({ agreements }: PolicySet, policy: string): string[] =>
+  agreements.filter(({ state, spec }) => state === 'InForce' && spec.terms.requiredPolicies.includes(policy)).map(({ name }) => name);
 
 /** Without its finalizer an object could be gone from the cluster while it stays in force on the ledger. */
 function finalizerGuards({ operation, user, name, object, oldObject, kind }: AdmissionRequest, { operatorUser }: CheckContext): Violation[] {
@@ -80,7 +77,7 @@ function pinnedPolicyGuards(request: AdmissionRequest, context: CheckContext): V
   if (request.operation === 'UPDATE' && JSON.stringify(request.object?.spec) === JSON.stringify(request.oldObject?.spec)) return [];
   // The API server deletes collections object by object without naming them in the request.
   const { name } = objectOf(request);
-  const agreements = requiredBy(context.client.policySet(), name, context.now());
+  const agreements = requiredBy(context.client.policySet(), name);
   return agreements.map((agreement) =>
     guard(
       'RequiredByAgreement',
@@ -131,6 +128,13 @@ async function workloadQuestion(request: AdmissionRequest, context: CheckContext
   return { ...enforcement, data, pod: read.pod, guards: [...workloadGuards(context.client.policySet(), spec, context.now()), ...read.guards] };
 }
 
+/** Fewer pods are never against a policy, least of all when those that run are. */
+function onlyShrinks({ object, oldObject }: AdmissionRequest): boolean {
+  if (!oldObject) return false;
+  const [{ replicas = 1, ...now }, { replicas: before = 1, ...then }] = [object, oldObject].map((one) => (one as unknown as Workload).spec) as [Workload['spec'], Workload['spec']];
+  return replicas < before && isDeepStrictEqual(now, then);
+}
+
 async function questionOf(request: AdmissionRequest, context: CheckContext): Promise<Partial<AdmissionFacts>> {
   const resource = request.object as unknown as Resource;
   const shape = validateResource(resource, (request.oldObject ?? undefined) as unknown as Resource | undefined);
@@ -140,7 +144,7 @@ async function questionOf(request: AdmissionRequest, context: CheckContext): Pro
     const fault = enforcesFault(request.object?.metadata?.annotations);
     return { guards: [...(fault ? [guard('InvalidField', fault.message, fault.cure)] : []), ...(await freedNamespaces(request, context))] };
   }
-  return (resource.kind as Kind) === 'Workload' ? workloadQuestion(request, context) : {};
+  return (resource.kind as Kind) === 'Workload' && !onlyShrinks(request) ? workloadQuestion(request, context) : {};
 }
 
 /** Updates of metadata alone (finalizers, labels) are not a new question, but for the one annotation that opens flows. */

@@ -85,7 +85,7 @@ export function testContext(chain = new ScriptedChain(policySet())): CheckContex
     hostNamespaces: ['network-plugin'],
     now: () => NOW,
     operatorUser: 'operator',
-    podUid: (_namespace, name) => Promise.resolve(name === 'gone' ? undefined : `${name}-uid`),
+    pod: (_namespace, name) => Promise.resolve(name === 'gone' ? undefined : { metadata: { uid: `${name}-uid` } }),
     workload: () => Promise.resolve(undefined),
   };
 }
