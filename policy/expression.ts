@@ -5,7 +5,7 @@ import { withOwnFunctions, type Functions } from './expressionFunctions.js';
 import { nestingFault } from './expressionNesting.js';
 import { expressionFault, impossibleValue, membersOf, variablesOf, type ExpressionFault } from './expressionRules.js';
 import { firstLine, frugalRun, type Run } from './expressionRun.js';
-import { typeFault } from './expressionTypes.js';
+import { idleHas, typeFault } from './expressionTypes.js';
 import { BOUNDS, contextOf, environments, type Bounds, type ExpressionInput, type ExpressionUse } from './expressionVariables.js';
 
 export interface CompiledExpression {
@@ -19,7 +19,7 @@ export interface CompiledExpression {
   needsPod: boolean;
   /** The pod's, which can be changed after its verdict. */
   readsLabels: boolean;
-  /** What it compares with a value that there is not; said where a policy is taken in, as the cost is. */
+  /** What it compares with a value that there is not, or asks in vain; said where a policy is taken in, as the cost is. */
   mistake: ExpressionFault | undefined;
   /** It reads nothing of the request, so it is the same for all. */
   constant: boolean;
@@ -73,7 +73,7 @@ function compile(text: string, use: ExpressionUse, functions: Functions): Compil
     const ofPod = [...membersOf(parsed.ast, 'pod')];
     const run: Run = functions === 'former' ? parsed : frugalRun(withOwnFunctions(environments[use].parse(text)));
     const allowed = stepsAllowed(parsed.ast);
-    return { ok: true, expression: { text, needsNode: nodeNeed(parsed.ast), needsPod: ofPod.some((member) => member !== 'labels'), readsLabels: ofPod.includes('labels') || ofPod.includes('pod'), constant, mistake: impossibleValue(parsed.ast), whenFalse: constant && functions === 'own' ? 'it forbids everything that it matches' : `${text} does not hold`, cost: (counting, bounds) => estimateCost(parsed.ast, counting, bounds), holds: (input) => run(contextOf(input), allowed(input.bounds ?? BOUNDS)) === true } };
+    return { ok: true, expression: { text, needsNode: nodeNeed(parsed.ast), needsPod: ofPod.some((member) => member !== 'labels'), readsLabels: ofPod.includes('labels') || ofPod.includes('pod'), constant, mistake: impossibleValue(parsed.ast) ?? idleHas(parsed.ast), whenFalse: constant && functions === 'own' ? 'it forbids everything that it matches' : `${text} does not hold`, cost: (counting, bounds) => estimateCost(parsed.ast, counting, bounds), holds: (input) => run(contextOf(input), allowed(input.bounds ?? BOUNDS)) === true } };
   } catch (error) {
     return refused(firstLine(error), positionOf(error));
   }

@@ -64,12 +64,19 @@ export function membersOf(tree: ASTNode, variable: string): Set<string> {
   return members;
 }
 
-const REGULATION = /^[A-Z][A-Z0-9-]{1,31}$/;
+interface Written {
+  syntax: RegExp;
+  as: string;
+}
+type Values = readonly string[] | Written;
+const REGULATION: Written = { syntax: /^[A-Z][A-Z0-9-]{1,31}$/, as: 'GDPR or PCI-DSS' };
+const CAPABILITY: Written = { syntax: /^(?!CAP_)[^a-z]*$/, as: 'NET_RAW, in capitals and without CAP_' };
 /** Members, and what is in lists, that have no other values than these. Without data no policy is asked, so not of what is deleted or bound. */
-const VALUES: Readonly<Record<string, readonly string[] | RegExp>> = {
+const VALUES: Readonly<Record<string, Values>> = {
   'data.classification': CLASSIFICATIONS, 'data.sourceRegion': REGIONS, 'data.destinationRegions': REGIONS, 'data.operationType': OPERATION_TYPES, 'data.regulations': REGULATION,
   'agreements.classifications': CLASSIFICATIONS, 'agreements.regions': REGIONS, 'agreements.regulations': REGULATION,
   'request.operation': ['CREATE', 'UPDATE', 'CONNECT', FLOW_OPERATION], 'pod.containers.kind': ['container', 'init', 'sidecar', 'ephemeral'], 'node.region': REGIONS,
+  'pod.containers.capabilitiesAdded': CAPABILITY,
   'flow.sourceRegion': REGIONS, 'flow.destinationRegion': REGIONS, 'flow.destinationClassification': CLASSIFICATIONS,
 };
 /** Of the variables of loops, what these run over. */
@@ -85,7 +92,8 @@ function pathOf(node: ASTNode, loops: Loops): string {
   return path === 'node.labels' && key.op === 'value' && REGION_LABELS.includes(String(key.args)) ? 'node.region' : path;
 }
 
-const isValueOf = (values: readonly string[] | RegExp, text: string) => (values instanceof RegExp ? values.test(text) : values.includes(text));
+const isValueOf = (values: Values, text: string) => ('syntax' in values ? values.syntax.test(text) : values.includes(text));
+const described = (values: Values) => ('syntax' in values ? `written as ${values.as}` : `one of ${values.join(', ')}`);
 
 /** By the alphabet, Public data would be more than Internal. */
 function alphabeticalComparison(node: ASTNode, loops: Loops): ExpressionFault | undefined {
@@ -102,7 +110,7 @@ function impossibleComparison(node: ASTNode, loops: Loops): ExpressionFault | un
     const values = VALUES[path];
     const literals = values ? (other.op === 'list' ? other.args : [other]) : [];
     const wrong = literals.find((one) => one.op === 'value' && typeof one.args === 'string' && one.args !== '' && !isValueOf(values!, one.args));
-    if (wrong) return { message: `compares ${path} with "${String(wrong.args)}", which it never is; it is ${values instanceof RegExp ? 'written as GDPR or PCI-DSS' : `one of ${values!.join(', ')}`}`, position: wrong.start };
+    if (wrong) return { message: `compares ${path} with "${String(wrong.args)}", which it never is; it is ${described(values!)}`, position: wrong.start };
   }
   return undefined;
 }

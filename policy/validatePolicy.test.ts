@@ -74,6 +74,10 @@ it.each([
   ['data.classification > "Internal"', 'compares data.classification by the alphabet; list the values that are meant, as data.classification in [...] at character 1'],
   ['agreements.exists(a, a.classifications.exists(c, c >= data.classification))', 'compares agreements.classifications by the alphabet'],
   ['"topology.kubernetes.io/region" in node.labels && node.labels["topology.kubernetes.io/region"] == "eu-west-1"', 'compares node.region with "eu-west-1"'],
+  ['pod.containers.all(c, !("CAP_NET_RAW" in c.capabilitiesAdded))', 'it is written as NET_RAW, in capitals and without CAP_'],
+  ['pod.containers.all(c, has(c.memoryLimitBytes))', 'asks has() of something that is no label'],
+  ['pod.containers.filter(c, c.kind == "init").all(c, has(c.resources.limits))', 'asks has() of something that is no label'],
+  ['!has(pod.hostNetwork)', 'asks has() of something that is no label'],
 ])('refuses a value that there is not: %s', (expression, says) => {
   const { spec } = aPolicy('p', { rules: [aRule({ requirement: { expression } })] });
   expect(validateBisoPolicy(spec)).toMatchObject([{ path: 'spec.rules[0].requirement.expression', message: expect.stringContaining(says) as string }]);
@@ -108,4 +112,18 @@ it.each<[name: string, expression: string, says: string]>([
   expect(validateBisoPolicy(aPolicy('p', { rules: [aRule({ requirement: { expression } })] }).spec)).toEqual([
     expect.objectContaining({ path: 'spec.rules[0].requirement.expression', message: expect.stringContaining(says) as string }),
   ]);
+});
+
+const errorsOf = (expression: string) => validateBisoPolicy(aPolicy('p', { rules: [aRule({ requirement: { expression } })] }).spec);
+
+it.each(['has(pod.labels.team)', 'has(node.labels.disk)', 'has(pod.nodeSelector.disk)', 'has(pod.containers)', '[pod.labels].all(m, has(m.team))'])('takes %s, which may be so or not', (expression) => {
+  expect(errorsOf(expression)).toEqual([]);
+});
+
+it.each([
+  ['pod.labels.?team.orValue("") != ""', '"team" in pod.labels ? pod.labels["team"] : ""'],
+  ['pod.labels.all(k, v, v != "")', 'pod.labels.all(k, pod.labels[k] != "")'],
+  ['pod.images.all(i, i.split("/")[0] == "ghcr.io" || i.split("/")[0] == "quay.io")', 'loop over pod.containers'],
+])('tells what to write instead of %s', (expression, instead) => {
+  expect(errorsOf(expression)).toMatchObject([{ cure: expect.stringContaining(instead) as string }]);
 });

@@ -40,6 +40,13 @@ function membersBefore(text: string, position: number): string {
   return members ? `; ${variable} has ${members.join(', ')}` : '';
 }
 
+/** For what people know from Kubernetes' own policies: by the text and by what was said of it. */
+const ADVICE: readonly [text: RegExp, said: RegExp, cure: string][] = [
+  [/[.[]\?/, /QUESTION/, 'there are no optional values; write "team" in pod.labels ? pod.labels["team"] : ""'],
+  [/\.(all|exists|exists_one)\(\s*\w+\s*,\s*\w+\s*,/, /^Unknown variable/, 'a loop has one variable; write pod.labels.all(k, pod.labels[k] != "")'],
+  [/pod\.images/, /^may take/, 'use startsWith or endsWith, or loop over pod.containers, of which there can be a quarter as many as images'],
+];
+
 const functionsOf = (counting: Counting) => (counting === 'whole' ? 'own' : 'former');
 
 function expressionErrors(path: string, text: string | undefined, use: ExpressionUse, counting: Counting): FieldError[] {
@@ -48,7 +55,8 @@ function expressionErrors(path: string, text: string | undefined, use: Expressio
   const refused = (message: string, position: number | null): FieldError[] => {
     const at = position === null ? '' : ` at character ${position + 1}`;
     const members = counting === 'whole' && position !== null ? membersBefore(text, position) : '';
-    return [{ path, value: text, message: `${message}${at}`, cure: `write a CEL expression of type bool over ${VARIABLES[use]}${members}` }];
+    const advice = counting === 'whole' ? ADVICE.find(([written, said]) => written.test(text) && said.test(message))?.[2] : undefined;
+    return [{ path, value: text, message: `${message}${at}`, cure: advice ?? `write a CEL expression of type bool over ${VARIABLES[use]}${members}` }];
   };
   if (!compiled.ok) return refused(compiled.message, compiled.position);
   const { mistake } = compiled.expression;

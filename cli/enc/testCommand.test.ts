@@ -115,6 +115,8 @@ describe('kubectl enc test', () => {
     `apiVersion: enc.metanode.io/v1alpha1\nkind: Workload\nmetadata: { name: w, namespace: shop }\nspec: { clusterRef: eu, kind: Deployment, dataClassification: Internal, dataRegion: EU, template: { spec: { containers: [{ name: a, image: 'a:1' }] } }${spec} }`;
   let written = 0;
   const policy = (expression: string) => file(`rule-${(written += 1)}.yaml`, `apiVersion: enc.metanode.io/v1alpha1\nkind: BisoPolicy\nmetadata: { name: p }\nspec: { enforcement: runtime, violationAction: reject_workload, rules: [{ name: r, requirement: { expression: '${expression}' }, clause: { text: c } }] }`);
+  const priorityClass = 'apiVersion: scheduling.k8s.io/v1\nkind: PriorityClass\nmetadata: { name: high }\nvalue: 1000\n';
+  const limitRange = 'apiVersion: v1\nkind: LimitRange\nmetadata: { name: usual }\nspec: { limits: [{ type: Container, max: { cpu: 4 }, defaultRequest: { cpu: 2 } }] }';
   const agreement = `---
 apiVersion: enc.metanode.io/v1alpha1
 kind: Agreement
@@ -135,15 +137,43 @@ spec:
     ['a pod for the AppArmor profile that an annotation takes off', pod().replace('name: web', 'name: web\n  annotations: { container.apparmor.security.beta.kubernetes.io/app: unconfined }'), path.join(library, 'pod-security-baseline/policy.yaml'), /pod-security-baseline\/app-armor/],
     [
       'a pod on nodes for the region that they commit, whatever their cloud calls it',
-      `${inEu}---\napiVersion: v1\nkind: Node\nmetadata: { name: n, labels: { enc.metanode.io/region: EU, topology.kubernetes.io/region: eu-west-1 } }`,
+      `${inEu}---\napiVersion: v1\nkind: Node\nmetadata: { name: node, labels: { enc.metanode.io/region: EU, topology.kubernetes.io/region: eu-west-1 } }`,
       policy('node.labels["topology.kubernetes.io/region"] != "EU"'),
       /p\/r/,
     ],
+    ['a pod for the priority of its class', `${pod('  priorityClassName: high\n')}---\n${priorityClass}`, policy('pod.priority < 1000'), /p\/r/],
+    ['a pod for that of the class that is the default', `${pod()}---\n${priorityClass}globalDefault: true`, policy('pod.priority < 1000'), /p\/r/],
+    ['a pod for that of a class of Kubernetes', pod('  priorityClassName: system-node-critical'), policy('pod.priority < 1000'), /p\/r/],
+    ['a pod for what a LimitRange asks for it', `${pod()}---\n${limitRange}`, policy('pod.cpuMillis != 2000 || pod.containers[0].cpuLimitMillis != 4000'), /p\/r/],
+    ['a pod for a limit of its own, which is its request', pod('  resources: { limits: { cpu: 16 } }'), policy('pod.cpuMillis < 16000'), /p\/r/],
+    ['a pod for a label of the operator', pod().replace('labels: {', 'labels: { runtime.enc.metanode.io/cut: "no",'), policy('pod.priority == 0'), /OperatorLabel/],
+    ['a pod that says yes for true', pod('  hostNetwork: yes'), policy('pod.priority == 0'), /HostAccess/],
+    ['the pods of another project’s kind', `apiVersion: argoproj.io/v1alpha1\nkind: Rollout\nmetadata: { name: web }\nspec: { template: ${podTemplate} }`, policy('pod.serviceAccount != "default"'), /Rollout default\/web +p\/r/],
     ['a Workload where nobody enforces anything', `${workload()}\n---\napiVersion: v1\nkind: Namespace\nmetadata: { name: shop }`, sovereignty, /NamespaceNotEnforced/],
     ['a Workload with more replicas than its agreement allows', `${workload(', replicas: 3, agreementRefs: [terms]')}\n${agreement}`, sovereignty, /terms\/max-replicas/],
   ])('refuses, as admission does, %s', async (_name, text, policies, by) => {
     const { exitCode, printed } = await test(file('made.yaml', text), '--policies', policies);
     expect([exitCode, printed]).toEqual([1, expect.stringMatching(by)]);
+  });
+
+  it('says of a priority that it does not know, where a policy asks for it', async () => {
+    const urgent = file('urgent.yaml', `${inEu}  priorityClassName: high`);
+    expect((await test(urgent, '--policies', policy('pod.priority < 1000'))).printed).toContain('warning: PriorityClass high is not among the files');
+    expect((await test(urgent, '--policies', sovereignty)).printed).not.toMatch(/warning/);
+  });
+
+  it('passes over kinds of other projects that are named as those it knows', async () => {
+    const others = ['kustomize.toolkit.fluxcd.io/v1 Kustomization', 'batch.volcano.sh/v1alpha1 Job', 'kueue.x-k8s.io/v1beta1 Workload', 'longhorn.io/v1beta2 Node']
+      .map((one) => `---\napiVersion: ${one.replace(' ', '\nkind: ')}\nmetadata: { name: other }\nspec: {}\n`);
+    expect(await test(file('others.yaml', inEu + others.join('')), '--policies', sovereignty)).toMatchObject({ exitCode: 0, printed: expect.not.stringContaining('other') as string });
+  });
+
+  it('shows what it skips because of its namespace, and warns if that reaches into its node', async () => {
+    const free = file('skipped.yaml', `${pod('  hostPID: true\n').replace('name: web', 'name: agent\n  namespace: free')}---\napiVersion: v1\nkind: Namespace\nmetadata: { name: free }`);
+    const printed = async (format: string) => (await test(free, inside, '--policies', sovereignty, '-o', format)).printed;
+    expect(await printed('table')).toMatch(/^skip +- +Pod free\/agent.*no policy was asked: namespace free has not the labels.*warning: refused unless .*hostNamespaces/ms);
+    expect(await printed('junit')).toContain('<skipped message="namespace free');
+    expect(JSON.parse(await printed('json'))).toMatchObject([{ decision: 'allow', skipped: expect.any(String) as string }, { decision: 'allow' }]);
   });
 
   it('warns of what would be let in and then placed nowhere', async () => {

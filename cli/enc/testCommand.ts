@@ -8,6 +8,7 @@ import { oneLine } from '../bpci/table.js';
 import { inputName } from '../readInput.js';
 import { openCluster } from './clusterReader.js';
 import { kubeconfigFile } from './config.js';
+import { clusterDefaultsOf } from './manifests/clusterDefaults.js';
 import { judge, type Judged } from './manifests/judge.js';
 import { isPolicy, policiesOf } from './manifests/policiesOf.js';
 import { namespacesOf, nodesOf, questionsOf } from './manifests/questionsOf.js';
@@ -40,11 +41,12 @@ export function addTestCommand(program: Command, print: Print): void {
     const manifests = readManifests('FILE', files);
     const set = policiesOf(flags.policies ? [...readPolicies(flags.policies), ...manifests] : manifests, flags.policies ? undefined : await inForce(flags));
     const judged = judgeAll(manifests, set, flags, flags.policies ? without(flags) : await surroundingsOf(manifests, flags));
-    if (judged.length === 0) throw new CliError(`${files.map(inputName).join(', ')}: no pod, nothing with a pod template and no Workload of an enforced namespace is in there`);
+    const asked = judged.filter(({ skipped }) => !skipped).length;
+    if (asked === 0) throw new CliError(`${files.map(inputName).join(', ')}: no pod, nothing with a pod template and no Workload of an enforced namespace is in there`);
     print(report(judged, flags.output));
     if (flags.output === 'table') for (const line of unapproved(set)) print(line);
     const refused = judged.filter(({ verdict }) => verdict.decision === 'refuse').length;
-    if (refused > 0) throw new CliError(`${refused} of ${judged.length} would be refused`, 1);
+    if (refused > 0) throw new CliError(`${refused} of ${asked} would be refused`, 1);
   });
 }
 
@@ -67,7 +69,7 @@ function judgeAll(manifests: readonly Manifest[], set: PolicySet, { at = Date.no
   const nodes = nodesOf(manifests);
   // Applying leaves the labels that others gave a namespace.
   const namespaceLabels = (name: string) => (own.has(name) || labels.has(name) ? { ...labels.get(name), ...own.get(name) } : undefined);
-  const asked = questionsOf(manifests, { set, namespace, namespaceLabels, now: at });
+  const asked = questionsOf(manifests, { set, namespace, namespaceLabels, defaults: clusterDefaultsOf(manifests, namespace), now: at });
   return asked.map((question) => judge(set, question, nodes));
 }
 

@@ -12,18 +12,29 @@ describe('yamlDocuments', () => {
     ['line ends of Windows', 'a: 1\r\nb: |\r\n  x\r\n', [{ a: 1, b: 'x\n' }]],
     ['JSON', '{"a": [1]}', [{ a: [1] }]],
     ['merged maps, as the API server gets them', 'base: &base { privileged: true }\nown: { <<: *base, name: a }', [{ base: { privileged: true }, own: { privileged: true, name: 'a' } }]],
+    ['yes and no as kubectl does, and no more of YAML 1.1', 'a: [yes, Off, N, "no", not, 12:30, 2026-01-01T00:00:00Z]', [{ a: [true, false, false, 'no', 'not', '12:30', '2026-01-01T00:00:00Z'] }]],
+    ['the last of a key that is there twice, as charts render labels', 'a: 1\na: 2', [{ a: 2 }]],
     ['an empty file', '', []],
   ])('reads %s', (_name, text, values) => expect(yamlDocuments('FILE', file(text)).map(({ value }) => value)).toEqual(values));
 
   const bomb = Array.from({ length: 9 }, (_, i) => `a${i}: &a${i} [${i === 0 ? 'x' : Array(9).fill(`*a${i - 1}`).join(', ')}]`).join('\n');
   it.each([
     ['half a document', 'a: [1', /a\.yaml: is neither YAML nor JSON: .* at line 1, column \d+$/],
-    ['a key that is there twice', 'a: 1\na: 2', /Map keys must be unique at line 2, column 1$/],
     ['an alias of nothing', 'a: *b', /a\.yaml: Unresolved alias/],
     ['a file that names itself without end', bomb, /Excessive alias count/],
   ])('refuses %s in one line', (_name, text, message) => {
     expect(() => yamlDocuments('FILE', file(text))).toThrow(CliError);
     expect(() => yamlDocuments('FILE', file(text))).toThrow(message);
+  });
+
+  it('refuses a key that is there twice in what is to be signed', () => {
+    expect(() => yamlDocument(file('a: 1\na: 2'), 'a case')).toThrow(/Map keys must be unique at line 2, column 1$/);
+  });
+
+  it('writes a document back so that kubectl reads the same', () => {
+    const { document } = yamlDocument(file('a: yes\n'), 'a case');
+    document.set('b', 'no');
+    expect(String(document)).toMatch(/^a: (yes|true)\nb: "no"\n$/);
   });
 
   it('gives the one document of a file, or says how many there are', () => {

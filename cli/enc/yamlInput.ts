@@ -1,5 +1,5 @@
 // YAML and JSON files as kubectl reads them; whatever is wrong with one ends the command with a line that names file and place.
-import { parseAllDocuments, type Document, type ParsedNode, type YAMLError } from 'yaml';
+import { parseAllDocuments, type Document, type ParsedNode, type ScalarTag, type YAMLError } from 'yaml';
 import { CliError } from '../bpci/cliError.js';
 import { inputName, readInput } from '../readInput.js';
 
@@ -11,9 +11,13 @@ export interface YamlDocument {
 /** A file of a few lines must not become gigabytes by naming itself again and again. */
 const MAX_ALIASES = 100;
 
-/** Without those that hold nothing. `<<` merges as it does for kubectl. Throws CliError. */
-export function yamlDocuments(flag: string, file: string): YamlDocument[] {
-  const documents = parseAllDocuments(readInput(flag, file), { merge: true });
+/** Of YAML 1.1, which kubectl reads; the library's mode for that would also turn 12:30 into a number and times into dates. */
+const FORMER_BOOLEANS = ([[/^(?:[Yy](?:es)?|YES|[Oo]n|ON)$/, true], [/^(?:[Nn]o?|NO|[Oo]ff|OFF)$/, false]] as const)
+  .map(([test, value]): ScalarTag => ({ tag: 'tag:yaml.org,2002:bool', default: true, test, resolve: () => value }));
+
+/** Without those that hold nothing. As for kubectl, `<<` merges, `yes` is true, and of a key that is there twice the last counts, unless `uniqueKeys`. Throws CliError. */
+export function yamlDocuments(flag: string, file: string, uniqueKeys = false): YamlDocument[] {
+  const documents = parseAllDocuments(readInput(flag, file), { merge: true, customTags: FORMER_BOOLEANS, uniqueKeys });
   return (Array.isArray(documents) ? documents : [])
     .map((document) => {
       const [error] = document.errors;
@@ -23,9 +27,9 @@ export function yamlDocuments(flag: string, file: string): YamlDocument[] {
     .filter(({ value }) => value !== null && value !== undefined);
 }
 
-/** Of a file that holds one document, which is called `what`. Throws CliError. */
+/** Of a file that holds one document, which is called `what`. It is to be signed, so it must say nothing twice. Throws CliError. */
 export function yamlDocument(file: string, what: string): YamlDocument {
-  const found = yamlDocuments('FILE', file);
+  const found = yamlDocuments('FILE', file, true);
   if (found.length === 1) return found[0]!;
   throw new CliError(`${inputName(file)}: ${found.length === 0 ? `is empty, expected ${what}` : `holds ${found.length} documents; put ${what} into a file of its own`}`);
 }

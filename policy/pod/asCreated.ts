@@ -1,4 +1,4 @@
-// A template's pod with what the API server fills in and policies ask for: its service account, the volume with that account's token, and AppArmor profiles.
+// A template's pod with what the API server fills in and policies ask for: its service account, the volume with that account's token, AppArmor profiles, and requests of the pod as a whole.
 import type { ContainerLike, PodLike, PodSpecLike } from './podLike.js';
 
 const APP_ARMOR = 'container.apparmor.security.beta.kubernetes.io/';
@@ -15,12 +15,20 @@ function withProfiles(spec: PodSpecLike, annotations: Readonly<Record<string, st
   return { ...spec, ...(containers && { containers: containers.map(profiled) }), ...(initContainers && { initContainers: initContainers.map(profiled) }) };
 }
 
+/** A limit of the pod as a whole is its request, unless it or one of its containers asks for that resource. */
+function withRequests(spec: PodSpecLike): PodSpecLike {
+  const { resources, containers = [], initContainers = [] } = spec;
+  if (!resources?.limits) return spec;
+  const isAsked = (name: string) => [...containers, ...initContainers].some((one) => (one.resources?.requests?.[name] ?? one.resources?.limits?.[name]) !== undefined);
+  return { ...spec, resources: { ...resources, requests: { ...Object.fromEntries(Object.entries(resources.limits).filter(([name]) => !isAsked(name))), ...resources.requests } } };
+}
+
 export function asCreated({ metadata, spec = {} }: PodLike): PodLike {
   const { serviceAccountName, serviceAccount, automountServiceAccountToken, volumes = [] } = spec;
   return {
     ...(metadata ? { metadata } : {}),
     spec: {
-      ...withProfiles(spec, metadata?.annotations ?? {}),
+      ...withProfiles(withRequests(spec), metadata?.annotations ?? {}),
       serviceAccountName: serviceAccountName || (serviceAccount as string | undefined) || 'default',
       volumes: automountServiceAccountToken === false ? volumes : [...volumes, { name: 'kube-api-access', projected: {} }],
     },

@@ -87,7 +87,7 @@ export interface PodSpecLike {
   initContainers?: ContainerLike[];
   ephemeralContainers?: ContainerLike[];
   overhead?: Record<string, string | number>;
-  resources?: { requests?: Record<string, string | number> };
+  resources?: ContainerLike['resources'];
   securityContext?: PodSecurity;
   volumes?: { name?: string; [type: string]: unknown }[];
   hostNetwork?: boolean;

@@ -12,23 +12,10 @@ import { enforcementOf } from './enforcement.js';
 import { operatorsMarks } from './operatorsMarks.js';
 import { operatorElsewhere } from './operatorsWork.js';
 import { podOutside } from './outside.js';
-import { identityOf, workloadOf } from './podIdentity.js';
+import { foreignCluster, identityOf, workloadOf } from './podIdentity.js';
 import { podObjectOf, podOf } from './podObject.js';
 import { relabelGuards } from './podRelabel.js';
 import { sizeGuards } from './podSize.js';
-
-/** The label is what policies and NetworkPolicies select by. */
-function foreignCluster(pod: PodLike, cluster: string): Violation[] {
-  const label = pod.metadata?.labels?.[LABELS.cluster];
-  if (label === undefined || label === cluster) return [];
-  return [
-    guard(
-      'LabelMismatch',
-      `label ${LABELS.cluster} is "${label}", but EncCluster ${cluster} enforces the namespace`,
-      'leave the label out; it is filled in',
-    ),
-  ];
-}
 
 /** Whoever asks for its placement is not late while it has gates. */
 function withGates(facts: PodFacts | null, { spec }: PodLike, { client }: CheckContext): PodFacts | null {

@@ -32,6 +32,19 @@ function contradictions(pod: PodLike, { name, data }: WorkloadRecord): Violation
     );
 }
 
+/** The label is what policies and NetworkPolicies select by. */
+export function foreignCluster(pod: PodLike, cluster: string): Violation[] {
+  const label = pod.metadata?.labels?.[LABELS.cluster];
+  if (label === undefined || label === cluster) return [];
+  return [
+    guard(
+      'LabelMismatch',
+      `label ${LABELS.cluster} is "${label}", but EncCluster ${cluster} enforces the namespace`,
+      'leave the label out; it is filled in',
+    ),
+  ];
+}
+
 interface Identity {
   workload: AdmissionFacts['workload'];
   data: DataFacts | null;

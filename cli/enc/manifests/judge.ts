@@ -4,9 +4,7 @@ import { evaluate } from '../../../policy/evaluate.js';
 import type { NodeFacts, PolicySet, Verdict } from '../../../policy/types.js';
 import type { Asked } from './questionsOf.js';
 
-export interface Judged {
-  file: string;
-  object: Asked['object'];
+export interface Judged extends Pick<Asked, 'file' | 'object' | 'skipped'> {
   verdict: Verdict;
 }
 
@@ -31,8 +29,9 @@ function placedNowhere(set: PolicySet, { facts }: Asked): string[] {
 
 export function judge(set: PolicySet, asked: Asked, nodes: readonly NodeFacts[]): Judged {
   const verdict = evaluate(set, asked.facts);
-  const { file, object } = asked;
-  if (verdict.decision === 'refuse') return { file, object, verdict };
+  const { facts: _facts, warnings, ...about } = asked;
+  const told = (one: Verdict, more: string[] = []): Judged => ({ ...about, verdict: { ...one, warnings: [...one.warnings, ...more, ...warnings] } });
+  if (verdict.decision === 'refuse') return told(verdict);
   const placed = onNodes(set, asked, nodes);
-  return { file, object, verdict: placed ?? { ...verdict, warnings: [...verdict.warnings, ...placedNowhere(set, asked)] } };
+  return placed ? told(placed) : told(verdict, placedNowhere(set, asked));
 }

@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest';
 import type { BisoPolicySpec } from '../../../api/index.js';
 import { evaluate } from '../../../policy/evaluate.js';
 import type { NodeFacts } from '../../../policy/types.js';
+import { clusterDefaultsOf } from './clusterDefaults.js';
 import { judge } from './judge.js';
 import { policiesOf } from './policiesOf.js';
 import { nodesOf, questionsOf } from './questionsOf.js';
@@ -16,7 +17,7 @@ const NOON = Date.UTC(2026, 5, 1, 12, 0);
 function questions(folder: string, file: string) {
   const manifests = readManifests('FILE', [path.join(library, folder, file)]);
   const set = policiesOf([...readManifests('--policies', [path.join(library, folder, 'policy.yaml')]), ...manifests]);
-  return questionsOf(manifests, { set, namespace: 'default', namespaceLabels: () => undefined, now: NOON }).map((asked) => ({ ...asked, set, nodes: nodesOf(manifests) }));
+  return questionsOf(manifests, { set, namespace: 'default', namespaceLabels: () => undefined, defaults: clusterDefaultsOf(manifests, 'default'), now: NOON }).map((asked) => ({ ...asked, set, nodes: nodesOf(manifests) }));
 }
 /** Where the file names no nodes, on those that are given for a region. */
 const judged = (folder: string, file: string, nodesIn: (region: string) => NodeFacts[] = () => []) =>

@@ -1,24 +1,32 @@
 // What the webhooks would ask about the pods that manifests make: pods, everything that has a pod template, and Workloads.
 import type { Workload, WorkloadSpec } from '../../../api/index.js';
-import { COMMITTED_LABELS, EXEMPT_NAMESPACES, LABELS, SCHEDULER_NAME } from '../../../api/labels.js';
+import { COMMITTED_LABELS, EXEMPT_NAMESPACES, GROUP, LABELS, SCHEDULER_NAME } from '../../../api/labels.js';
 import { enforcingCluster } from '../../../policy/enforcingCluster.js';
 import { asCreated } from '../../../policy/pod/asCreated.js';
 import { dataFactsFrom } from '../../../policy/pod/dataFacts.js';
+import { hostAccessGuards } from '../../../policy/pod/hostAccess.js';
 import { creationGuards } from '../../../policy/pod/podGuards.js';
 import type { PodLike } from '../../../policy/pod/podLike.js';
 import { readPod } from '../../../policy/pod/readPod.js';
 import type { AdmissionFacts, NodeFacts, PolicySet, Violation } from '../../../policy/types.js';
 import { notEnforced, workloadGuards } from '../../../policy/workloadGuards.js';
 import { podTemplate } from '../../../operator/workload/podTemplate.js';
+import { operatorsMarks } from '../../../webhooks/checks/operatorsMarks.js';
+import { foreignCluster } from '../../../webhooks/checks/podIdentity.js';
 import { CliError } from '../../bpci/cliError.js';
+import { priorityOf, withLimitRanges, type ClusterDefaults } from './clusterDefaults.js';
 import { mustBeValid } from './policiesOf.js';
-import { mustHaveTextLabels, type Manifest } from './readManifests.js';
+import { isKind, mustHaveTextLabels, type Manifest } from './readManifests.js';
 import { withDefaults } from '../../../api/defaults.js';
 
 export interface Asked {
   file: string;
   object: { kind: string; namespace: string; name: string };
   facts: AdmissionFacts;
+  /** Why no policy is asked about it. */
+  skipped?: string;
+  /** Where the answer may differ from a cluster's. */
+  warnings: string[];
 }
 export interface Surroundings {
   set: PolicySet;
@@ -26,23 +34,28 @@ export interface Surroundings {
   namespace: string;
   /** Labels of a namespace; undefined when it is not known, and then it counts as enforced. */
   namespaceLabels: (name: string) => Record<string, string> | undefined;
+  defaults: ClusterDefaults;
   /** ms since the epoch. */
   now: number;
 }
 
 const NAME_LABEL = 'kubernetes.io/metadata.name';
-const TEMPLATED: readonly string[] = ['Deployment', 'StatefulSet', 'DaemonSet', 'ReplicaSet', 'ReplicationController', 'Job'];
+const TEMPLATED: readonly string[] = ['Deployment', 'StatefulSet', 'DaemonSet', 'ReplicaSet', 'ReplicationController', 'Job', 'CronJob'];
+/** Groups of other projects have a dot. */
+const isTemplated = ({ apiVersion, kind }: Manifest) => TEMPLATED.includes(kind) && !apiVersion.includes('.');
+const isWorkload = (manifest: Manifest) => isKind(manifest, GROUP, 'Workload');
 
-/** The pod that an object makes; undefined when it makes none. */
+/** The pod that an object makes, also one of another project that has a template where a Deployment has; undefined when it makes none. */
 function podOf(manifest: Manifest): PodLike | undefined {
   const spec = (manifest.spec ?? {}) as { template?: PodLike; jobTemplate?: { spec?: { template?: PodLike } } };
-  if (manifest.kind === 'Pod') return manifest as PodLike;
-  if (manifest.kind === 'Workload') {
+  if (isKind(manifest, '', 'Pod')) return manifest as PodLike;
+  if (isWorkload(manifest)) {
     mustBeValid(manifest);
     return podTemplate({ ...manifest, spec: withDefaults('Workload', manifest.spec as never) } as unknown as Workload);
   }
-  const template = manifest.kind === 'CronJob' ? spec.jobTemplate?.spec?.template : TEMPLATED.includes(manifest.kind) ? spec.template : undefined;
-  if (template === undefined && (manifest.kind === 'CronJob' || TEMPLATED.includes(manifest.kind))) throw new CliError(`${manifest.file}: ${manifest.kind} ${manifest.metadata.name} has no pod template`);
+  const template = manifest.kind === 'CronJob' ? spec.jobTemplate?.spec?.template : spec.template;
+  if (!isTemplated(manifest)) return Array.isArray(template?.spec?.containers) ? template : undefined;
+  if (template === undefined) throw new CliError(`${manifest.file}: ${manifest.kind} ${manifest.metadata.name} has no pod template`);
   return template;
 }
 
@@ -69,8 +82,8 @@ function admitted({ kind, spec }: Manifest, given: PodLike, cluster: string): Po
 }
 
 /** Of a Workload, besides those of its pods. */
-function guardsOf({ kind, spec }: Manifest, set: PolicySet, now: number): Violation[] {
-  return kind === 'Workload' ? workloadGuards(set, spec as WorkloadSpec, now).filter(({ name }) => name !== 'UnknownCluster' || set.clusters.length > 0) : [];
+function guardsOf(manifest: Manifest, set: PolicySet, now: number): Violation[] {
+  return isWorkload(manifest) ? workloadGuards(set, manifest.spec as WorkloadSpec, now).filter(({ name }) => name !== 'UnknownCluster' || set.clusters.length > 0) : [];
 }
 
 /** Policies in files may come without the EncCluster that they are for: it counts as one with the default selector. */
@@ -80,31 +93,50 @@ function clusterOf(set: PolicySet, namespace: { name: string; labels: Record<str
   return enforcingCluster(set, namespace) ?? (isEnforced ? (first?.name ?? 'not-registered') : null);
 }
 
-function questionOf(manifest: Manifest, given: PodLike, { set, namespace: fallback, namespaceLabels, now }: Surroundings): Asked | undefined {
+/** Nobody knows here which namespaces the webhooks let reach into nodes. */
+function outside(pod: PodLike, namespace: string): Pick<Asked, 'skipped' | 'warnings'> {
+  const warnings = hostAccessGuards(pod).map(({ message }) => `refused unless its namespace is among the chart's webhooks.hostNamespaces: ${message}`);
+  return { skipped: `namespace ${namespace} has not the labels by which an EncCluster enforces it`, warnings };
+}
+
+function unknownPriority({ policies, rules }: PolicySet, { spec }: PodLike): string[] {
+  const expressions = [...policies.flatMap((policy) => policy.spec.rules.map(({ requirement }) => requirement.expression)), ...rules.map((rule) => rule.spec.conditions?.expression)];
+  return expressions.some((text) => text?.includes('pod.priority')) ? [`PriorityClass ${String(spec?.priorityClassName)} is not among the files, so its priority counts as 0`] : [];
+}
+
+function questionOf(manifest: Manifest, given: PodLike, { set, namespace: fallback, namespaceLabels, defaults, now }: Surroundings): Asked | [] {
   const namespace = manifest.metadata.namespace ?? fallback;
-  const { kind, metadata: { name } } = manifest;
+  const { file, kind, metadata: { name } } = manifest;
   const known = namespaceLabels(namespace);
   const labels = known ?? { [NAME_LABEL]: namespace, [LABELS.enforced]: 'true' };
   const cluster = clusterOf(set, { name: namespace, labels }, known !== undefined);
   const object = { kind, namespace, name };
   const asked = {
     operation: 'CREATE', time: now, requestUid: 'test', user: '', cluster, namespace: { name: namespace, labels },
-    object: { ...object, uid: '', specHash: '' }, workload: kind === 'Workload' ? { name, uid: '' } : null,
+    object: { ...object, uid: '', specHash: '' }, workload: isWorkload(manifest) ? { name, uid: '' } : null,
   };
-  if (cluster === null) return kind === 'Workload' ? { file: manifest.file, object, facts: { ...asked, data: null, pod: null, guards: [notEnforced(namespace)] } } : undefined;
-  const pod = admitted(manifest, given, cluster);
+  if (cluster === null) {
+    const facts = { ...asked, data: null, pod: null, guards: [] };
+    if (isWorkload(manifest)) return { file, object, facts: { ...facts, guards: [notEnforced(namespace)] }, warnings: [] };
+    return EXEMPT_NAMESPACES.includes(namespace) ? [] : { file, object, facts, ...outside(given, namespace) };
+  }
+  const { spec = {} } = given;
+  const priority = priorityOf(spec, defaults);
+  const pod = admitted(manifest, { ...given, spec: { priority: priority ?? 0, ...withLimitRanges(spec, namespace, defaults) } }, cluster);
   const read = readPod(pod);
   const { data, guards } = dataFactsFrom(pod);
-  return { file: manifest.file, object, facts: { ...asked, data, pod: read.pod, guards: [...guardsOf(manifest, set, now), ...creationGuards(pod), ...guards, ...read.guards] } };
+  const marks = [...operatorsMarks({ user: 'you', object: given, oldObject: null }, { operatorUser: 'the operator' }), ...(set.clusters.length > 0 && known ? foreignCluster(given, cluster) : [])];
+  const facts = { ...asked, data, pod: read.pod, guards: [...guardsOf(manifest, set, now), ...creationGuards(pod), ...marks, ...guards, ...read.guards] };
+  return { file, object, facts, warnings: priority === undefined ? unknownPriority(set, given) : [] };
 }
 
-/** Objects that make no pods, and pods of namespaces that nothing enforces, are left out. */
+/** Objects that make no pods, and those of the control plane's namespaces, are left out. */
 export function questionsOf(manifests: readonly Manifest[], surroundings: Surroundings): Asked[] {
   return manifests.flatMap((manifest) => {
     const pod = podOf(manifest);
     if (pod) mustBePod(manifest, pod);
     try {
-      return (pod && questionOf(manifest, pod, surroundings)) ?? [];
+      return pod ? questionOf(manifest, pod, surroundings) : [];
     } catch (cause) {
       if (!(cause instanceof TypeError)) throw cause;
       throw new CliError(`${manifest.file}: ${manifest.kind} ${manifest.metadata.name}: a field of its pod is no list or object where Kubernetes has one (${cause.message}); kubectl apply --dry-run=server names it`, 2, { cause });
@@ -120,7 +152,7 @@ const heardOf = ({ [LABELS.zone]: _zone, ...labels }: Record<string, string>, { 
 
 /** Nodes of the files, standing for commitments: region and zone of their labels, the operator of an annotation. */
 export function nodesOf(manifests: readonly Manifest[]): NodeFacts[] {
-  return manifests.filter(({ kind }) => kind === 'Node').map(({ metadata: { name, labels = {}, annotations = {} } }) => {
+  return manifests.filter((one) => isKind(one, '', 'Node')).map(({ metadata: { name, labels = {}, annotations = {} } }) => {
     const operator = annotations[OPERATOR_ANNOTATION];
     const [region = '', zone = ''] = [labels[COMMITTED_LABELS.region] ?? labels[LABELS.region], labels[COMMITTED_LABELS.zone] ?? labels[LABELS.zone]];
     return { name, region, zone, labels: heardOf(labels, { name, region, zone }), ...(operator === undefined ? {} : { operator }) };
@@ -129,5 +161,5 @@ export function nodesOf(manifests: readonly Manifest[]): NodeFacts[] {
 
 /** Labels of the namespaces that the files define, with the one that the API server gives each. */
 export function namespacesOf(manifests: readonly Manifest[]): Map<string, Record<string, string>> {
-  return new Map(manifests.filter(({ kind }) => kind === 'Namespace').map(({ metadata: { name, labels } }) => [name, { ...labels, [NAME_LABEL]: name }]));
+  return new Map(manifests.filter((one) => isKind(one, '', 'Namespace')).map(({ metadata: { name, labels } }) => [name, { ...labels, [NAME_LABEL]: name }]));
 }

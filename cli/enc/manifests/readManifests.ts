@@ -28,10 +28,12 @@ function filesOf(flag: string, given: string): string[] {
   return files.toSorted().map((file) => path.join(given, file));
 }
 
+/** Other projects have kinds of the same names. `group` is '' for Kubernetes' core, and one without an apiVersion counts for any. */
+export const isKind = ({ apiVersion, kind }: Pick<Manifest, 'apiVersion' | 'kind'>, group: string, name: string): boolean =>
+  kind === name && (apiVersion === '' || (apiVersion.split('/').at(-2) ?? '') === group);
+
 /** What people test instead of what is applied, and how they get at that. */
-const RENDER: Readonly<Record<string, string>> = {
-  Kustomization: 'is built by kustomize; test what it builds: kubectl kustomize FOLDER | kubectl enc test -',
-};
+const KUSTOMIZATION = 'is built by kustomize; test what it builds: kubectl kustomize FOLDER | kubectl enc test -';
 const NO_OBJECT = 'holds something that is no Kubernetes object, for it has no kind; of a Helm chart, test what it renders: helm template CHART | kubectl enc test -';
 
 /** The objects of a list, which need not say their kind: a PodList holds Pods. */
@@ -43,11 +45,12 @@ function manifestOf(file: string, value: unknown): Manifest[] {
   const { kind, metadata } = value;
   const items = kind === 'List' ? (itemsOf(value) ?? []) : itemsOf(value);
   if (items) return items.flatMap((item) => manifestOf(file, item));
-  if (RENDER[kind] !== undefined) throw new CliError(`${file}: ${RENDER[kind]}`);
-  if (!isObject(metadata) || (typeof metadata.name !== 'string' && typeof metadata.generateName !== 'string')) throw new CliError(`${file}: a ${kind} has no metadata.name`);
+  const apiVersion = String(value.apiVersion ?? '');
+  if (isKind({ apiVersion, kind }, 'kustomize.config.k8s.io', 'Kustomization')) throw new CliError(`${file}: ${KUSTOMIZATION}`);
+  if (!isObject(metadata) || (typeof metadata.name !== 'string' && typeof metadata.generateName !== 'string')) throw new CliError(`${file}: a ${kind} has no metadata.name that is a text; put numbers, y, n and their like into quotes`);
   mustHaveTextLabels(`${file}: ${kind} ${String(metadata.name)}`, metadata);
   const name = (metadata.name ?? `${String(metadata.generateName)}*`) as string;
-  return [{ ...value, file, apiVersion: String(value.apiVersion ?? ''), kind, metadata: { ...metadata, name } }];
+  return [{ ...value, file, apiVersion, kind, metadata: { ...metadata, name } }];
 }
 
 /** Throws CliError that begins with `of`. */

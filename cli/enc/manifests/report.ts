@@ -20,16 +20,16 @@ function because({ kind, name, rule, clause, regulation, message, cure }: Violat
 }
 
 function asTable(judged: readonly Judged[]): string {
-  const rows = judged.map((one) => [one.verdict.decision === 'allow' ? 'pass' : 'FAIL', one.verdict.light, showObject(one.object), first(refusals(one).map(named))]);
+  const rows = judged.map((one) => [...(one.skipped ? ['skip', '-'] : [one.verdict.decision === 'allow' ? 'pass' : 'FAIL', one.verdict.light]), showObject(one.object), first(refusals(one).map(named))]);
   const why = judged.flatMap((one) => {
-    const lines = [...refusals(one).flatMap(because), ...one.verdict.warnings.map((warning) => `  warning: ${warning}`)];
+    const lines = [...(one.skipped ? [`  no policy was asked: ${one.skipped}`] : []), ...refusals(one).flatMap(because), ...one.verdict.warnings.map((warning) => `  warning: ${warning}`)];
     return lines.length === 0 ? [] : ['', ...[`${showObject(one.object)} (${one.file})`, ...lines].map(oneLine)];
   });
   return [table([['RESULT', 'LIGHT', 'OBJECT', 'REFUSED BY'], ...rows]), ...why].join('\n');
 }
 
 function asJson(judged: readonly Judged[]): string {
-  return JSON.stringify(judged.map(({ file, object, verdict }) => ({ file, object, ...verdict })), null, 2);
+  return JSON.stringify(judged.map(({ verdict, ...about }) => ({ ...about, ...verdict })), null, 2);
 }
 
 /** XML 1.0 has no way to write control characters, so they become blanks. */
@@ -40,6 +40,7 @@ function asJunit(judged: readonly Judged[]): string {
   const failures = judged.filter(({ verdict }) => verdict.decision === 'refuse').length;
   const cases = judged.map((one) => {
     const open = `    <testcase classname="${escaped(one.file)}" name="${escaped(showObject(one.object))}"`;
+    if (one.skipped) return `${open}>\n      <skipped message="${escaped(one.skipped)}"/>\n    </testcase>`;
     if (one.verdict.decision === 'allow') return `${open}/>`;
     const found = refusals(one);
     return `${open}>\n      <failure type="${escaped(found.map(named).join(', '))}" message="${escaped(one.verdict.message)}">${escaped(found.map(describeViolation).join('\n'))}</failure>\n    </testcase>`;

@@ -1,0 +1,47 @@
+// What the API server's admission plugins Priority and LimitRanger give a pod, from the PriorityClasses and LimitRanges among the manifests. Pure.
+import type { ContainerLike, PodSpecLike } from '../../../policy/pod/podLike.js';
+import { isKind, type Manifest } from './readManifests.js';
+
+type Amounts = Record<string, string | number>;
+interface LimitRangeSpec {
+  limits?: { type?: string; default?: Amounts; defaultRequest?: Amounts; max?: Amounts; min?: Amounts }[];
+}
+interface PriorityClass {
+  metadata: { name: string };
+  value?: number;
+  globalDefault?: boolean;
+}
+
+export interface ClusterDefaults {
+  priorityClasses: readonly PriorityClass[];
+  limitRanges: readonly Manifest[];
+}
+
+const SYSTEM_CLASSES: readonly PriorityClass[] = [
+  { metadata: { name: 'system-cluster-critical' }, value: 2_000_000_000 },
+  { metadata: { name: 'system-node-critical' }, value: 2_000_001_000 },
+];
+
+/** `namespace`: of objects that name none. */
+export const clusterDefaultsOf = (manifests: readonly Manifest[], namespace: string): ClusterDefaults => ({
+  priorityClasses: [...SYSTEM_CLASSES, ...manifests.filter((one) => isKind(one, 'scheduling.k8s.io', 'PriorityClass'))],
+  limitRanges: manifests.filter((one) => isKind(one, '', 'LimitRange')).map((one) => ({ ...one, metadata: { namespace, ...one.metadata } })),
+});
+
+/** Undefined when its class is not known. */
+export function priorityOf({ priorityClassName: name }: PodSpecLike, { priorityClasses }: ClusterDefaults): number | undefined {
+  const found = priorityClasses.find(({ metadata, globalDefault }) => (name ? metadata.name === name : globalDefault));
+  return Number.isSafeInteger(found?.value) ? found!.value : name ? undefined : 0;
+}
+
+export function withLimitRanges(spec: PodSpecLike, namespace: string, { limitRanges }: ClusterDefaults): PodSpecLike {
+  const items = limitRanges.filter(({ metadata }) => metadata.namespace === namespace).flatMap((range) => (range.spec as LimitRangeSpec | undefined)?.limits ?? []);
+  const filled = (container: ContainerLike): ContainerLike =>
+    items.filter(({ type }) => type === 'Container').reduce((given, item) => {
+      const { limits, requests } = given.resources ?? {};
+      const usual = { ...item.max, ...item.default };
+      return { ...given, resources: { limits: { ...usual, ...limits }, requests: { ...item.min, ...usual, ...item.defaultRequest, ...limits, ...requests } } };
+    }, container);
+  const { containers, initContainers } = spec;
+  return { ...spec, ...(containers && { containers: containers.map(filled) }), ...(initContainers && { initContainers: initContainers.map(filled) }) };
+}
