@@ -1,10 +1,10 @@
 // CEL expressions of policies and rules: type-checked and their cost told when they are compiled, evaluated on recorded facts only.
-import type { ASTNode } from '@marcbachmann/cel-js';
+import type { ASTNode, ParseResult } from '@marcbachmann/cel-js';
 import { estimateCost, MAX_EXPRESSION_COST, type CostEstimate, type Counting } from './expressionCost.js';
 import { withOwnFunctions, type Functions } from './expressionFunctions.js';
 import { nestingFault } from './expressionNesting.js';
 import { expressionFault, impossibleValue, membersOf, variablesOf, type ExpressionFault } from './expressionRules.js';
-import { firstLine, frugalRun, type Run } from './expressionRun.js';
+import { firstLine, frugalRun } from './expressionRun.js';
 import { idleHas, typeFault } from './expressionTypes.js';
 import { BOUNDS, contextOf, environments, type Bounds, type ExpressionInput, type ExpressionUse } from './expressionVariables.js';
 
@@ -50,11 +50,13 @@ function nodeNeed(tree: ASTNode): CompiledExpression['needsNode'] {
 const SLACK = 4;
 
 /** One that version 1 of the ledger's rules took in can have any estimate. */
-function stepsAllowed(tree: ASTNode): (bounds: Bounds) => number {
-  const known = new WeakMap<Bounds, number>();
-  return (bounds) => {
-    if (!known.has(bounds)) known.set(bounds, SLACK * Math.min(estimateCost(tree, 'whole', bounds).steps, MAX_EXPRESSION_COST));
-    return known.get(bounds)!;
+function metered(parsed: ParseResult, estimate: (bounds: Bounds) => number): (input: ExpressionInput) => unknown {
+  const run = frugalRun(withOwnFunctions(parsed));
+  const allowed = new WeakMap<Bounds, number>();
+  return (input) => {
+    const { bounds = BOUNDS } = input;
+    if (!allowed.has(bounds)) allowed.set(bounds, SLACK * Math.min(estimate(bounds), MAX_EXPRESSION_COST));
+    return run(contextOf(input), allowed.get(bounds)!);
   };
 }
 
@@ -71,9 +73,8 @@ function compile(text: string, use: ExpressionUse, functions: Functions): Compil
     if (untyped) return refused(untyped.message, untyped.position);
     const constant = variablesOf(parsed.ast).size === 0;
     const ofPod = [...membersOf(parsed.ast, 'pod')];
-    const run: Run = functions === 'former' ? parsed : frugalRun(withOwnFunctions(environments[use].parse(text)));
-    const allowed = stepsAllowed(parsed.ast);
-    return { ok: true, expression: { text, needsNode: nodeNeed(parsed.ast), needsPod: ofPod.some((member) => member !== 'labels'), readsLabels: ofPod.includes('labels') || ofPod.includes('pod'), constant, mistake: impossibleValue(parsed.ast) ?? idleHas(parsed.ast), whenFalse: constant && functions === 'own' ? 'it forbids everything that it matches' : `${text} does not hold`, cost: (counting, bounds) => estimateCost(parsed.ast, counting, bounds), holds: (input) => run(contextOf(input), allowed(input.bounds ?? BOUNDS)) === true } };
+    const run = functions === 'former' ? (input: ExpressionInput): unknown => parsed(contextOf(input)) : metered(environments[use].parse(text), (bounds) => estimateCost(parsed.ast, 'whole', bounds).steps);
+    return { ok: true, expression: { text, needsNode: nodeNeed(parsed.ast), needsPod: ofPod.some((member) => member !== 'labels'), readsLabels: ofPod.includes('labels') || ofPod.includes('pod'), constant, mistake: impossibleValue(parsed.ast) ?? idleHas(parsed.ast), whenFalse: constant && functions === 'own' ? 'it forbids everything that it matches' : `${text} does not hold`, cost: (counting, bounds) => estimateCost(parsed.ast, counting, bounds), holds: (input) => run(input) === true } };
   } catch (error) {
     return refused(firstLine(error), positionOf(error));
   }

@@ -1,6 +1,6 @@
 // The meter stops what the estimate has missed, and nothing that the estimate has paid for.
 import fc from 'fast-check';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { boundsOf } from './costOnFacts.js';
 import { evaluate } from './evaluate.js';
 import { compileExpression } from './expression.js';
@@ -54,6 +54,13 @@ describe('the meter', () => {
     expect(isStopped(runOf(form.replace('$', 'pod.images.all(i, true)')), large, 50)).toBe(true);
   });
 
+  it('ends a loop at once, which goes on after other faults', () => {
+    const faults = vi.spyOn(globalThis, 'RangeError');
+    expect(isStopped(runOf('pod.images.all(a, pod.images.all(b, true))'), large, 10)).toBe(true);
+    expect(faults.mock.calls.length).toBeLessThan(10);
+    faults.mockRestore();
+  });
+
   it('stops a comparison of lists that hold one list many times over', () => {
     const many = (item: string) => `pod.images.map(i, ${item})`;
     const nested = (name: string, rest: string) => `[${many('i')}].all(a, [${many('a')}].all(b, [${many('b')}].all(c, [${many('c')}].all(d, [${many('d')}].all(${name}, ${rest})))))`;
@@ -85,6 +92,12 @@ describe('an expression that outruns its estimate', () => {
     expect(verdict(2)).toMatchObject({ outcome: 'error', reason: 'its expression cannot be evaluated: it was stopped after 800000 steps' });
     expect(verdict(2, someFacts())).toMatchObject({ outcome: 'pass' });
     expect(verdict(1)).toMatchObject({ outcome: 'pass' });
+  });
+
+  it('is not even estimated anew under the first version, whose expressions can nest so that this never ends', () => {
+    const nested = `${'{pod.labels:'.repeat(16)}a${'}'.repeat(16)}`;
+    const compiled = compileExpression(`true || [1].map(a,${nested}).map(a,${nested}).all(a,size(true?a:a)>0)`, 'requirement', 'former');
+    expect(compiled.ok && compiled.expression.holds(asked({}))).toBe(true);
   });
 
   it('is held to the smaller facts for which a proposal has paid, in policies and in rules', () => {

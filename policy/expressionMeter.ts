@@ -10,6 +10,8 @@ interface Checked {
   meta: { evaluate: Hook; macro?: { evaluate: Hook }; /** Of a loop. */ alternate?: Checked };
   /** Is given the values of the operands; of a call, as one list. */
   handle?: Hook;
+  /** Of `all` and `exists`: asked before each item, and the one place where they pass over no fault. */
+  args: { condition?: Hook };
 }
 
 const checkedOf = (node: ASTNode): Checked => (node as unknown as Checked).meta.alternate ?? (node as unknown as Checked);
@@ -61,6 +63,7 @@ export class Meter {
     const checked = checkedOf(node);
     const spend = this.#spendingOf(node);
     if (spend && checked.handle) checked.handle = before(checked.handle, spend);
+    if (checked !== (node as unknown) && checked.args.condition) checked.args.condition = before(checked.args.condition, () => this.#spend(0));
     const [own, parts] = divided(node);
     for (const part of parts) this.#watchPart(part);
     return own.reduce((steps, below) => steps + this.#watch(below), 1);
