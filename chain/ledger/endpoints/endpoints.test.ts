@@ -1,9 +1,10 @@
 import fc from 'fast-check';
-import { beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { signServiceEndpoint } from '../../client/serviceEndpoint.js';
 import { ENDPOINT_SILENT_MS, type EndpointRecord, type LoadBalancingDecision, type ServiceEndpoint } from '../../endpointTypes.js';
 import { governanceKeys } from '../../governanceTypes.js';
 import { stateKeys } from '../../types.js';
+import { Overlay } from '../state.js';
 import { ReadyChain } from '../testing/readyChain.js';
 import { nodeSecret } from '../testing/samplePayloads.js';
 import { testGenesis } from '../testing/testGenesis.js';
@@ -63,6 +64,16 @@ describe('an endpoint that nobody speaks for any more', () => {
     pass(61_000);
     expect(onUs(300)).toMatchObject({ code: 'Registered' });
   });
+});
+
+it('endpoints are in no listing that is kept, for a node can have any number of them', () => {
+  const kept = vi.spyOn(Overlay.prototype, 'records');
+  put(1, 2);
+  beat([[1, 1_000], [2, 1_000]]);
+  const prefixes = kept.mock.calls.map(([prefix]) => prefix);
+  kept.mockRestore();
+  expect(decision()?.routingWeights).toEqual({ [url(1)]: 500, [url(2)]: 500 });
+  expect(prefixes).not.toContain(stateKeys.endpoints(SERVICE));
 });
 
 it('a node that was removed by a vote or the court speaks for no endpoint any more', () => {

@@ -1,9 +1,10 @@
 // Hours as the ledger settles them: what was measured is paid from fees first, in proportion where pools run short and in full later, and a day's absence costs 15 % (agreement 4.1, 4.3).
-import { beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it, vi } from 'vitest';
 import type { MeterRecord, SlashRecord } from '../../economyTypes.js';
 import { governanceKeys } from '../../governanceTypes.js';
 import { stateKeys, type AccountRecord } from '../../types.js';
 import { move, poolOf } from '../accounts/money.js';
+import { Overlay } from '../state.js';
 import { EconomyWorld, economyGenesis, VALIDATORS } from '../testing/economyWorld.js';
 import { BPI, keyOf } from '../testing/testGenesis.js';
 import { currentHour, writeHour } from './hour.js';
@@ -42,6 +43,16 @@ describe('an hour', () => {
     expect(gained).toBeGreaterThan(0);
     expect([poolOf(world.state, 'scheduling'), rewards - poolOf(world.state, 'rewards')]).toEqual([Math.max(0, 15_000 - gained), Math.max(0, gained - 15_000)]);
     expect(world.isConserved()).toBe(true);
+  });
+
+  it('keeps no listing of the meters, which would be copied for each that it writes', () => {
+    const kept = vi.spyOn(Overlay.prototype, 'records');
+    hour(['a']);
+    hour(['a']);
+    const prefixes = kept.mock.calls.map(([prefix]) => prefix);
+    kept.mockRestore();
+    expect(meter('a').earned).toBeGreaterThan(0);
+    expect(prefixes).not.toContain(METERS);
   });
 
   it('that nobody can pay for is owed, and paid when the pools fill', () => {
