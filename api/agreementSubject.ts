@@ -1,4 +1,5 @@
 // What the agreement hash is taken over: everything the parties sign (the plan: AgreementDeployment; agreement 8.1 agreement_hash).
+import type { FieldError } from './fieldError.js';
 import type { AgreementSpec } from './index.js';
 
 export type AgreementSubject = Pick<AgreementSpec, 'agreementId' | 'version' | 'parties' | 'terms' | 'jurisdiction' | 'courtId' | 'enforcementRules'>;
@@ -20,3 +21,7 @@ export function missingSignatures(spec: AgreementSpec): string[] {
 export function otherThanAgreed({ policyHashes = {} }: AgreementSpec['terms'], hashOf: (policy: string) => string | undefined): string[] {
   return Object.entries(policyHashes).flatMap(([name, agreed]) => ((hashOf(name) ?? agreed) === agreed ? [] : [name])).toSorted();
 }
+
+/** What was signed for a trial network must not come into force on another. */
+export const otherChain = ({ chainId }: AgreementSpec['terms'], here: string): FieldError[] =>
+  chainId === undefined || chainId === here ? [] : [{ path: 'spec.terms.chainId', value: chainId, message: `is not this chain, ${here}`, cure: 'have the parties sign for this one' }];

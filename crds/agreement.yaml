@@ -158,6 +158,16 @@ spec:
                       type: object
                       maxProperties: 64
                       additionalProperties: { type: string, maxLength: 64, pattern: '^[0-9a-f]{64}$' }
+                    name:
+                      description: The only metadata.name under which it comes into force, for policies match agreements by that. Written by kubectl enc agreement sign --policies.
+                      type: string
+                      maxLength: 253
+                      pattern: '^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$'
+                    chainId:
+                      description: The only chain on which it comes into force, as its genesis names it. Without it, any.
+                      type: string
+                      minLength: 1
+                      maxLength: 128
                     maxReplicas:
                       description: Most replicas of one workload under the agreement.
                       type: integer

@@ -75,6 +75,10 @@ export interface AgreementTerms {
   policyHashes?: {
     [k: string]: string;
   };
+  /** The only metadata.name under which it comes into force, for policies match agreements by that. Written by kubectl enc agreement sign --policies. */
+  name?: string;
+  /** The only chain on which it comes into force, as its genesis names it. Without it, any. */
+  chainId?: string;
   /** Most replicas of one workload under the agreement. */
   maxReplicas?: number;
 }

@@ -30,6 +30,8 @@ const AgreementTerms: SpecSchema = {
     validUntil: { type: 'string', format: 'date-time', maxLength: 40 },
     requiredPolicies: { type: 'array', maxItems: 64, items: { type: 'string', maxLength: 253, pattern: '^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$' } },
     policyHashes: { type: 'object', maxProperties: 64, additionalProperties: { type: 'string', maxLength: 64, pattern: '^[0-9a-f]{64}$' } },
+    name: { type: 'string', maxLength: 253, pattern: '^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$' },
+    chainId: { type: 'string', minLength: 1, maxLength: 128 },
     maxReplicas: { type: 'integer', minimum: 1, maximum: 10000 },
   },
   additionalProperties: false,

@@ -60,6 +60,7 @@ const violations = [
     message: 'is not a field',
   }),
   violation('Agreement', 'the hash of a policy that it does not require', (a) => (a.spec.terms.policyHashes = { other: 'ab'.repeat(32) }), { path: 'spec.terms.policyHashes' }),
+  violation('Agreement', 'another name than is signed for', (a) => (a.spec.terms.name = 'other'), { path: 'metadata.name' }),
   violation('Agreement', 'dates the wrong way round', (a) => (a.spec.terms.validUntil = '2024-01-01T00:00:00Z'), {
     path: 'spec.terms.validUntil',
     value: '2024-01-01T00:00:00Z',

@@ -57,6 +57,8 @@ export function validateAgreement(object: Agreement, old?: Agreement): FieldErro
     ...termErrors(spec),
     ...signatureErrors(spec),
   ];
+  if (spec.terms.name !== undefined && spec.terms.name !== object.metadata.name)
+    errors.push({ path: 'metadata.name', value: object.metadata.name, message: `is not the name that the parties sign for, ${spec.terms.name}`, cure: 'use that one, or change spec.terms.name and sign again' });
   const state = old?.status?.state;
   if (old && state && DEPLOYED.has(state) && JSON.stringify(withDefaults('Agreement', old.spec)) !== JSON.stringify(spec))
     errors.push({

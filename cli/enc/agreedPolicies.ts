@@ -12,7 +12,7 @@ const withoutHash = ({ terms }: AgreementSpec): string[] => terms.requiredPolici
 
 /** `terms.policyHashes` for the policies in these files and folders. Throws CliError when one is not there, or is not what the agreement or its signatures are for. */
 export function agreedHashes(spec: AgreementSpec, files: readonly string[]): Record<string, string> {
-  const { policies } = policiesOf(readManifests(FLAG, files).filter(({ kind }) => kind === 'BisoPolicy'));
+  const { policies } = policiesOf(readManifests(FLAG, files, { uniqueKeys: true }).filter(({ kind }) => kind === 'BisoPolicy'));
   const hashes = new Map(policies.map((policy) => [policy.name, hashOfJson(policy.spec)]));
   const absent = spec.terms.requiredPolicies.filter((name) => !hashes.has(name));
   if (absent.length > 0) throw new CliError(`${FLAG}: has no BisoPolicy ${absent.join(', ')}, which the agreement requires; name the file of each`);

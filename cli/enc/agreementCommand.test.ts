@@ -55,7 +55,7 @@ describe('kubectl enc agreement', () => {
     const policy = (description: string, name = NAME) => ({ ...sample('BisoPolicy'), metadata: { name }, spec: { ...sample('BisoPolicy').spec, description } });
     async function signing() {
       const { bank, processor, file } = await prepared();
-      const folder = temporaryFolder({ 'strict.yaml': stringify(policy('strict')), 'weak.yaml': stringify(policy('weak')), 'other.yaml': stringify(policy('strict', 'other')) });
+      const folder = temporaryFolder({ 'strict.yaml': stringify(policy('strict')), 'weak.yaml': stringify(policy('weak')), 'other.yaml': stringify(policy('strict', 'other')), 'twice.yaml': `${stringify(policy('strict'))}spec: {}\n` });
       const agreement = file('agreement.yaml');
       const as = (party: string, key: string) => (...policies: string[]) =>
         run('sign', agreement, '--party', party, '--key', key, '-o', agreement, ...policies.flatMap((name) => ['--policies', path.join(folder, name)]));
@@ -66,11 +66,14 @@ describe('kubectl enc agreement', () => {
       const { bank, processor, spec } = await signing();
       expect((await bank('strict.yaml', 'other.yaml')).text).not.toMatch(/--policies/);
       expect(spec().terms.policyHashes).toEqual({ [NAME]: hashOfJson(withDefaults('BisoPolicy', policy('strict').spec)) });
+      expect(spec().terms.name).toBe(sample('Agreement').metadata.name);
       expect(await processor('weak.yaml')).toEqual({ exitCode: 1, text: expect.stringMatching(/is for another text of BisoPolicy geographic-data-sovereignty than yours/) as string });
       expect((await processor()).text).toMatch(/policyHashes was not compared/);
       await processor('strict.yaml');
       expect(verifyAgreementSignatures(spec())).toEqual({ errors: [], missing: [] });
     });
+
+    it('signs for no text that says a thing twice', async () => expect(await (await signing()).bank('twice.yaml')).toEqual({ exitCode: 2, text: expect.stringMatching(/keys must be unique/) as string }));
 
     it('needs each that is required', async () => expect(await (await signing()).bank('other.yaml')).toEqual({ exitCode: 2, text: expect.stringMatching(/has no BisoPolicy geographic-data-sovereignty/) as string }));
 

@@ -38,7 +38,7 @@ export function addAgreementCommand(program: Command, print: Print): void {
     .argument('<file>', 'the Agreement, YAML or JSON')
     .requiredOption('--party <name>', 'the party that signs')
     .requiredOption('--key <file>', 'its key file')
-    .option('--policies <path...>', 'files or folders with the BisoPolicies that it requires: it comes into force only with this text of them')
+    .option('--policies <path...>', 'files or folders with the BisoPolicies that it requires: it comes into force only with this text of them, and under its present name')
     .option('-o, --output <file>', 'where the signed Agreement goes (default: standard output)')
     .action((file: string, flags: SignFlags) => sign(file, flags, print));
   signingOptions(agreement.command('terminate').description('ask for the end of an agreement as one of its parties; it ends when all have').argument('<name>', 'name of the Agreement'))
@@ -62,8 +62,10 @@ function sign(file: string, { party, key, policies, output }: SignFlags, print: 
   const pair = loadKeyFile(key);
   if (member.publicKey !== pair.publicKey) throw new CliError(`--key ${key}: its publicKey ${pair.publicKey} is not ${party}'s in ${file}, ${member.publicKey}; use that party's key, or write this publicKey into the agreement before anybody signs`);
   if (policies && spec.terms.requiredPolicies.length > 0) {
-    spec.terms = { ...spec.terms, policyHashes: agreedHashes(spec, policies) };
-    document.setIn(['spec', 'terms', 'policyHashes'], document.createNode(spec.terms.policyHashes));
+    // Under another name, rules that match it by this one would be pinned to no effect.
+    const agreed = { policyHashes: agreedHashes(spec, policies), ...(spec.signatures.length === 0 ? { name: agreement.metadata.name } : {}) };
+    spec.terms = { ...spec.terms, ...agreed };
+    for (const [member, value] of Object.entries(agreed)) document.setIn(['spec', 'terms', member], document.createNode(value));
   }
   const signed = signAgreement(spec, pair);
   document.setIn(['spec', 'signatures'], document.createNode(signed.signatures));

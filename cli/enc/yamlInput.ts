@@ -8,6 +8,11 @@ export interface YamlDocument {
   value: unknown;
 }
 
+export interface Reading {
+  /** Of what is signed for: it must say nothing twice. */
+  uniqueKeys?: boolean;
+}
+
 /** A file of a few lines must not become gigabytes by naming itself again and again. */
 const MAX_ALIASES = 100;
 
@@ -15,8 +20,8 @@ const MAX_ALIASES = 100;
 const FORMER_BOOLEANS = ([[/^(?:[Yy](?:es)?|YES|[Oo]n|ON)$/, true], [/^(?:[Nn]o?|NO|[Oo]ff|OFF)$/, false]] as const)
   .map(([test, value]): ScalarTag => ({ tag: 'tag:yaml.org,2002:bool', default: true, test, resolve: () => value }));
 
-/** Without those that hold nothing. As for kubectl, `<<` merges, `yes` is true, and of a key that is there twice the last counts, unless `uniqueKeys`. Throws CliError. */
-export function yamlDocuments(flag: string, file: string, uniqueKeys = false): YamlDocument[] {
+/** Without those that hold nothing. As for kubectl, `<<` merges, `yes` is true, and of a key that is there twice the last counts. Throws CliError. */
+export function yamlDocuments(flag: string, file: string, { uniqueKeys = false }: Reading = {}): YamlDocument[] {
   const documents = parseAllDocuments(readInput(flag, file), { merge: true, customTags: FORMER_BOOLEANS, uniqueKeys });
   return (Array.isArray(documents) ? documents : [])
     .map((document) => {
@@ -27,9 +32,9 @@ export function yamlDocuments(flag: string, file: string, uniqueKeys = false): Y
     .filter(({ value }) => value !== null && value !== undefined);
 }
 
-/** Of a file that holds one document, which is called `what`. It is to be signed, so it must say nothing twice. Throws CliError. */
+/** Of a file that holds one document, which is called `what`. Throws CliError. */
 export function yamlDocument(file: string, what: string): YamlDocument {
-  const found = yamlDocuments('FILE', file, true);
+  const found = yamlDocuments('FILE', file, { uniqueKeys: true });
   if (found.length === 1) return found[0]!;
   throw new CliError(`${inputName(file)}: ${found.length === 0 ? `is empty, expected ${what}` : `holds ${found.length} documents; put ${what} into a file of its own`}`);
 }

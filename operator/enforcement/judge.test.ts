@@ -82,3 +82,11 @@ describe('concernedBy', () => {
     expect(concernedBy(policySet(), { ...policySet(), policyHeight: 99 })(data!, cluster)).toBe(false);
   });
 });
+
+it('heeds no rules of strangers who have taken the name of a party’s agreement', () => {
+  const { spec } = ended('notify').agreements[0]!;
+  const set = under({ state: 'Terminated', spec: { ...spec, parties: [{ name: 'bank', role: 'controller', publicKey: 'ab'.repeat(32) }] } });
+  const remedyFor = (party: string) =>
+    judge(set, { facts: { ...withAgreement, namespace: { name: 'payments', labels: { 'enc.metanode.io/party': party } } }, region: 'EU', time: NOON }).remedy;
+  expect(['bank', 'clinic'].map(remedyFor)).toEqual(['report', 'cut']);
+});

@@ -1,5 +1,6 @@
 // What policy says of a pod that runs, where it runs, at this moment; and what that calls for (agreement 7.2; the plan: continuous evaluation). Pure.
 import { isDeepStrictEqual } from 'node:util';
+import { isOfParty } from '../../policy/court/checkAgreements.js';
 import { evaluate } from '../../policy/evaluate.js';
 import type { AdmissionFacts, NodeFacts, PolicySet, Verdict, Violation } from '../../policy/types.js';
 
@@ -28,9 +29,9 @@ export interface RunningPod {
   labels?: Readonly<Record<string, string>>;
 }
 
-/** What an agreement's own rules call for when it is no longer in force; cutting its connections where they say nothing. */
-function agreementRemedy(set: PolicySet, { name }: Violation): Remedy {
-  const agreement = set.agreements.find((one) => one.name === name);
+/** What an agreement's own rules call for when it is no longer in force; cutting its connections where they say nothing, or others have taken its name. */
+function agreementRemedy(set: PolicySet, { name }: Violation, facts: AdmissionFacts): Remedy {
+  const agreement = set.agreements.find((one) => one.name === name && isOfParty(one, facts));
   const state = agreement?.state === 'InForce' ? 'expired' : (agreement?.state ?? 'terminated').toLowerCase();
   const rules = agreement?.spec.enforcementRules ?? [];
   const rule = rules.find(({ violation }) => violation === `agreement_${state}`) ?? rules.find(({ violation }) => violation === 'agreement_not_in_force');
@@ -44,11 +45,11 @@ function actionOf({ policies }: PolicySet, { kind, name, action }: Violation): V
   return own === undefined || own === 'audit' ? action : own;
 }
 
-function remedyOf(set: PolicySet, violation: Violation, movable: boolean): Remedy {
+function remedyOf(set: PolicySet, violation: Violation, facts: AdmissionFacts, movable: boolean): Remedy {
   if (violation.action === 'audit') return 'none';
   // 'exists': it has ended, and somebody deleted it since.
   const isAgreement = violation.kind === 'Agreement';
-  if (isAgreement && violation.rule !== 'scope') return agreementRemedy(set, violation);
+  if (isAgreement && violation.rule !== 'scope') return agreementRemedy(set, violation, facts);
   const action = actionOf(set, violation);
   if (action === 'terminate_connection') return 'cut';
   // Another node cures what no other place would refuse; what the data's own destinations violate, only ending the flow does.
@@ -74,7 +75,7 @@ function judgeAs(set: PolicySet, { facts, region, node, time }: RunningPod): Jud
   const refusing = verdict.violations.filter(({ action }) => action !== 'audit');
   return refusing.reduce<Judgement>(
     (gravest, violation) => {
-      const remedy = remedyOf(set, violation, movable);
+      const remedy = remedyOf(set, violation, facts, movable);
       return gravest.because === undefined || graver(remedy, gravest.remedy) !== gravest.remedy ? { verdict, remedy, because: violation } : gravest;
     },
     { verdict, remedy: 'report' },

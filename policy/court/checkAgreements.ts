@@ -24,10 +24,12 @@ function notInForce(agreement: Agreement, time: number): Violation {
 /** The party whose data a namespace holds, where it says so. */
 const partyOf = ({ namespace }: AdmissionFacts): string | undefined => namespace.labels[LABELS.party];
 
+/** Any is, for a namespace that names no party. */
+export const isOfParty = ({ spec }: Agreement, facts: AdmissionFacts): boolean => partyOf(facts) === undefined || spec.parties.some(({ name }) => name === partyOf(facts));
+
 /** What of the data, which is in these regions, lies outside the agreement's terms; '' when it is covered. */
 function uncovered(agreement: Agreement, facts: AdmissionFacts, data: DataFacts, places: readonly string[]): string {
-  const party = partyOf(facts);
-  if (party !== undefined && !agreement.spec.parties.some(({ name }) => name === party)) return `party ${party} (its parties are ${agreement.spec.parties.map(({ name }) => name).join(', ')})`;
+  if (!isOfParty(agreement, facts)) return `party ${partyOf(facts)!} (its parties are ${agreement.spec.parties.map(({ name }) => name).join(', ')})`;
   const { classifications, regions, regulations } = agreement.spec.terms;
   if (classifications.length > 0 && !classifications.includes(data.classification)) return `class ${data.classification} (it covers ${classifications.join(', ')})`;
   const outside = places.find((region) => !coversRegion(regions, region));

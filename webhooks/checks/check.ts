@@ -39,12 +39,13 @@ export type Hint = (request: AdmissionRequest) => string | undefined;
 /** What a verdict's record holds. */
 const MAX_GUARDS = 64;
 const MAX_SENTENCE_BYTES = 4_096;
+const MAX_NAME_BYTES = 253;
 const MAX_USER_BYTES = 1_024;
 
 type Given = Pick<AdmissionFacts, 'object'> & Partial<AdmissionFacts>;
 
 /** Validators refuse a longer one, and where nobody is held up the request would pass without a receipt. */
-const short = (violation: Violation): Violation => ({ ...violation, message: cutText(violation.message, MAX_SENTENCE_BYTES), cure: cutText(violation.cure, MAX_SENTENCE_BYTES) });
+const short = (violation: Violation): Violation => ({ ...violation, name: cutText(violation.name, MAX_NAME_BYTES), message: cutText(violation.message, MAX_SENTENCE_BYTES), cure: cutText(violation.cure, MAX_SENTENCE_BYTES) });
 
 function limited(all: AdmissionFacts['guards']): AdmissionFacts['guards'] {
   const guards = all.map(short);

@@ -55,7 +55,7 @@ async function runningAs(pod: PodLike, { facts }: AdmissionRecord, { client }: C
   return { admitted: facts.time, labels: pod.metadata?.labels ?? facts.pod?.labels ?? {}, node };
 }
 
-/** What the recorded facts do not refuse by themselves. As the operator does, it judges the pod on its node, by the labels that it was admitted with and by those that it has. */
+/** What the recorded facts do not refuse by themselves. Rules about its node count, and both the labels that it was admitted with and those that it has. Its node's region is no destination of the connection. */
 function guardsOf(set: PolicySet, facts: AdmissionFacts, { admitted, labels, node }: Running): Violation[] {
   const recorded = evaluate(set, facts);
   if (recorded.decision === 'refuse') return [];

@@ -1,6 +1,6 @@
 // The custom resources: what their schema cannot say, what the ledger would refuse, and who may write their status.
 import { isDeepStrictEqual } from 'node:util';
-import { otherThanAgreed } from '../../api/agreementSubject.js';
+import { otherChain, otherThanAgreed } from '../../api/agreementSubject.js';
 import { withDefaults } from '../../api/defaults.js';
 import { showValue, type FieldError } from '../../api/fieldError.js';
 import type { Agreement, BisoPolicy, Dispute, EncCluster, PolicyException, Proposal, Resource, TrafficRule, Workload } from '../../api/index.js';
@@ -46,7 +46,7 @@ function meaningErrors(resource: Resource, chainId: string): FieldError[] {
     case 'TrafficRule':
       return validateTrafficRule((resource as TrafficRule).spec);
     case 'Agreement':
-      return verifyAgreementSignatures((resource as Agreement).spec).errors; // missing ones leave a draft
+      return [...otherChain((resource as Agreement).spec.terms, chainId), ...verifyAgreementSignatures((resource as Agreement).spec).errors]; // missing ones leave a draft
     case 'PolicyException':
       return exceptionSignatureErrors(resource.metadata.name ?? '', (resource as PolicyException).spec);
     case 'Proposal':

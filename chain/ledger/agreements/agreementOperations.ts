@@ -1,5 +1,5 @@
 // Deploys agreements that all parties signed, and ends them when all parties ask for it (agreement 8.2, 11.1; the plan: AgreementDeployment).
-import { otherThanAgreed } from '../../../api/agreementSubject.js';
+import { otherChain, otherThanAgreed } from '../../../api/agreementSubject.js';
 import { formatFieldErrors } from '../../../api/fieldError.js';
 import type { Agreement, AgreementSpec } from '../../../api/index.js';
 import { API_VERSION } from '../../../api/labels.js';
@@ -16,7 +16,7 @@ import { protocolAt } from '../protocol/protocol.js';
 import type { Overlay } from '../state.js';
 import { agreementHash, agreementMessage } from './agreementHash.js';
 import { deployedAt, recordVersion } from './agreementVersions.js';
-import { claimNames } from './partyNames.js';
+import { claimNames, partiesNow } from './partyNames.js';
 
 const MAX_AGREEMENTS = MAX_MEMBERS / 2;
 /** Of a party that deploys them itself. */
@@ -29,11 +29,12 @@ function deploy({ payload, body, state, block }: Operation<'agreement.deploy'>):
   if (known) return deployedBefore(payload, known, state, block, body.sender);
 
   mustBeNew(state, name, spec);
-  mustBeWellFormed(name, spec);
+  mustBeWellFormed(name, spec, block.genesis.chainId);
   mustBeSigned(spec, hash);
   mustBeValidAt(block.timestamp, spec);
   mustHavePolicies(state, spec);
   mustLeaveRoom(state, block, payload, body.sender);
+  mustLeaveEnded(state, block, name, body.sender);
   claimNames(state, block, spec);
   const { agreementId, version } = spec;
   state.write(stateKeys.agreement(hash), {
@@ -93,8 +94,8 @@ function mustBeNew(state: Overlay, name: string, { agreementId, version }: Agree
     );
 }
 
-function mustBeWellFormed(name: string, spec: AgreementSpec): void {
-  const errors = validateAgreement({ apiVersion: API_VERSION, kind: 'Agreement', metadata: { name }, spec } as Agreement);
+function mustBeWellFormed(name: string, spec: AgreementSpec, chainId: string): void {
+  const errors = [...validateAgreement({ apiVersion: API_VERSION, kind: 'Agreement', metadata: { name }, spec } as Agreement), ...otherChain(spec.terms, chainId)];
   if (errors.length > 0) throw new Refusal('InvalidSpec', formatFieldErrors(errors));
 }
 
@@ -147,13 +148,22 @@ function mustLeaveRoom(state: Overlay, { height }: BlockContext, { name, spec }:
     throw new Refusal('LimitReached', `account ${sender} is a party to ${MAX_OF_ONE} agreements, the most that it may deploy itself; remove some that have ended, or ${whoElse}`);
 }
 
+/** Since version 2. One that has ended still says what becomes of its pods: no stranger removes it, or puts another in its place. */
+function mustLeaveEnded(state: Overlay, { height }: BlockContext, name: string, sender: string): void {
+  const member = findMember(state, 'Agreement', name);
+  if (!member || protocolAt(state, height) < 2 || accountOf(state, sender).roles.includes('operator')) return;
+  if (!partiesNow(state, member.hash).some(({ publicKey }) => publicKey === sender))
+    throw new Refusal('NotPermitted', `Agreement ${name} has ended, and account ${sender} was no party to it; one of its parties, or an account with the role operator, removes it`);
+}
+
 function terminate({ payload: { name, uid, reason }, body, state, block }: Operation<'agreement.terminate'>): Effect {
   const member = findMember(state, 'Agreement', name);
-  const isParty = member !== undefined && specAt<AgreementSpec>(state, member.hash).parties.some(({ publicKey }) => publicKey === body.sender);
+  const isParty = member !== undefined && partiesNow(state, member.hash).some(({ publicKey }) => publicKey === body.sender);
   // Since version 2 who signed it needs no role to end it.
   if (!isParty || protocolAt(state, block.height) < 2) mustHaveRole(accountOf(state, body.sender), ['operator', 'party'], 'agreement.terminate');
   if (member?.uid !== uid) return applied('Absent', `Agreement ${name} with uid ${uid} is not on the ledger`);
   if (member.state !== 'InForce') {
+    mustLeaveEnded(state, block, name, body.sender);
     removeMember(state, block, member);
     return applied('Removed', `Agreement ${name} had ended (${member.state}) and is not in the policy set any more`);
   }
@@ -175,7 +185,7 @@ function agreeToTerminate(
   const key = stateKeys.agreement(agreementHash(spec));
   const record = state.read<AgreementRecord>(key)!;
   const terminatedBy = [...new Set([...record.terminatedBy, party])].sort();
-  const open = spec.parties.filter(({ publicKey }) => !terminatedBy.includes(publicKey)).map(({ name }) => name);
+  const open = partiesNow(state, member.hash).filter(({ publicKey }) => !terminatedBy.includes(publicKey)).map(({ name }) => name);
   if (open.length > 0) {
     state.write(key, { ...record, terminatedBy } satisfies AgreementRecord);
     return applied('TerminationAsked', `Agreement ${member.name} ends when ${open.join(' and ')} ask for it too (${reason})`, { open });

@@ -4,6 +4,7 @@ import type { ProposalContent } from '../../governanceTypes.js';
 import { GovernedChain, governedGenesis } from '../testing/governedChain.js';
 import { agreementDeploy, agreementSpec, policyPut, uidOf } from '../testing/samplePayloads.js';
 import { keyOf } from '../testing/testGenesis.js';
+import { agreementHash } from './agreementHash.js';
 
 let chain: GovernedChain;
 let version = 0;
@@ -49,8 +50,39 @@ describe('a party’s name', () => {
   it('is anybody’s under version 1, and afterwards of one of those who had it', () => {
     start(1);
     expect(['first', 'second'].map((key) => deploy('clinic', key).code)).toEqual(['Deployed', 'Deployed']);
+    expect(deploy('bank', 'made-up').code).toBe('Deployed');
     expect(decide({ kind: 'SecurityPatch', version: 2, height: 1 })).toMatchObject({ code: 'Executed' });
     for (let i = 0; i < 2; i++) chain.pass(1_000);
     expect(['made-up', 'second', 'first'].map((key) => deploy('clinic', key).code)).toEqual(['NameTaken', 'Deployed', 'NameTaken']);
+    expect(['made-up', 'bank'].map((key) => deploy('bank', key).code)).toEqual(['NameTaken', 'Deployed']);
+  });
+});
+
+describe('an agreement', () => {
+  const terminate = (actor: string) => chain.run(actor, 'agreement.terminate', { name: 'payments', uid: uidOf('payments'), reason: 'end' }).code;
+
+  it('is sued for and ended by a party’s new key, and no more by the one that was replaced', () => {
+    chain.run('operator', 'agreement.deploy', agreementDeploy());
+    expect(terminate('bank')).toBe('TerminationAsked');
+    replace('bank', 'second');
+    const claim = { category: 'Economic', remedy: 'TerminateAgreement', subject: `agreement/${agreementHash(agreementSpec())}`, respondent: keyOf('processor').publicKey, amount: 0, claim: 'a test' } as const;
+    expect(chain.run('second', 'case.open', { ...claim, evidence: [] }).code).toBe('Opened');
+    expect(['processor', 'second'].map(terminate)).toEqual(['TerminationAsked', 'Terminated']);
+  });
+
+  it('that has ended is neither removed nor replaced by a stranger', () => {
+    decide({ kind: 'AccountRoles', account: keyOf('visitor').publicKey, roles: ['party'] });
+    chain.run('operator', 'agreement.deploy', agreementDeploy());
+    expect(['bank', 'processor', 'visitor'].map(terminate)).toEqual(['TerminationAsked', 'Terminated', 'NotPermitted']);
+    const parties = ['visitor', 'nobody'].map((name) => ({ name, role: 'party', publicKey: keyOf(name).publicKey }));
+    const junk = () => chain.run('visitor', 'agreement.deploy', agreementDeploy('payments', { spec: agreementSpec({ agreementId: 'junk', parties }, ['visitor', 'nobody']) })).code;
+    expect([junk(), terminate('bank'), junk()]).toEqual(['NotPermitted', 'Removed', 'Deployed']);
+  });
+
+  it('comes into force only under the name and on the chain that were signed for', () => {
+    const deployed = (name: string, chainId: string) => chain.run('operator', 'agreement.deploy', agreementDeploy(name, { spec: agreementSpec({ terms: { ...agreementSpec().terms, name: 'payments', chainId } }) }));
+    expect(deployed('payments-1', chain.genesis.chainId)).toMatchObject({ code: 'InvalidSpec', reason: expect.stringContaining('the name that the parties sign for') as string });
+    expect(deployed('payments', 'staging')).toMatchObject({ code: 'InvalidSpec', reason: expect.stringContaining('spec.terms.chainId') as string });
+    expect(deployed('payments', chain.genesis.chainId).code).toBe('Deployed');
   });
 });

@@ -12,19 +12,23 @@ interface PartyRecord {
 }
 const partyKey = (name: string): string => `party/${name}`;
 
-/** Whom the genesis and the agreements of protocol version 1 call so; one name can have had several keys there. */
-function earlierParties(state: Overlay, { genesis }: BlockContext): readonly { name: string; publicKey: string }[] {
-  const agreements = currentMembers(state).filter(({ kind }) => kind === 'Agreement');
-  return [...genesis.accounts.filter(({ roles }) => roles.includes('party')), ...agreements.flatMap(({ hash }) => specAt<AgreementSpec>(state, hash).parties)];
+/** Whom the genesis calls so, or else the agreements of protocol version 1, where one name can have had several keys. */
+function earlierHolders(state: Overlay, { genesis }: BlockContext, name: string): readonly PartyRecord[] {
+  const account = genesis.accounts.find((one) => one.name === name && one.roles.includes('party'));
+  if (account) return [account];
+  return currentMembers(state).flatMap(({ kind, hash }) => (kind === 'Agreement' ? specAt<AgreementSpec>(state, hash).parties.filter((party) => party.name === name) : []));
 }
+
+/** Of an agreement on the ledger, with the keys that they have now: one that the validators replaced speaks for nobody. */
+export const partiesNow = (state: Overlay, hash: string): AgreementSpec['parties'] =>
+  specAt<AgreementSpec>(state, hash).parties.map((party) => ({ ...party, publicKey: heirOf(state, party.publicKey) }));
 
 /** A name that nobody has had is its key's from now on. Throws Refusal 'NameTaken'. */
 export function claimNames(state: Overlay, block: BlockContext, { parties }: AgreementSpec): void {
   if (protocolAt(state, block.height) < 2) return;
-  let earlier: ReturnType<typeof earlierParties> | undefined;
   for (const { name, publicKey } of parties) {
     const record = state.read<PartyRecord>(partyKey(name));
-    const holders = record ? [record] : (earlier ??= earlierParties(state, block)).filter((party) => party.name === name);
+    const holders = record ? [record] : earlierHolders(state, block, name);
     const keys = holders.map((holder) => heirOf(state, holder.publicKey));
     if (keys.length > 0 && !keys.includes(publicKey))
       throw new Refusal('NameTaken', `spec.parties: ${name} is the name of key ${keys[0]!} on this chain, not of ${publicKey}; sign with that key, give the party another name, or have the validators replace the key (AccountRoles)`);

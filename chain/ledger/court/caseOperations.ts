@@ -6,10 +6,11 @@ import { stateKeys } from '../../types.js';
 import { ballotCommitment } from '../../courtBallot.js';
 import type { CaseRecord, PanelMember, Remedy } from '../../courtTypes.js';
 import { accountOf, move } from '../accounts/money.js';
+import { partiesNow } from '../agreements/partyNames.js';
 import { mustBeAnnullable } from '../governance/annulment.js';
 import { Refusal } from '../ledgerError.js';
 import { applied, type BlockContext, type Effect, type Operation, type OperationTable } from '../operation.js';
-import { findMember, specAt } from '../policySet/policySet.js';
+import { findMember } from '../policySet/policySet.js';
 import { protocolAt } from '../protocol/protocol.js';
 import { accountBehind } from '../rewards/participants.js';
 import { appealSlash, slashOf } from '../slashing/slash.js';
@@ -74,7 +75,7 @@ const agreementOf = (state: Overlay, subject: string) => state.read<AgreementRec
 /** None when it has ended and was removed. */
 function partiesOf(state: Overlay, subject: string): AgreementSpec['parties'] {
   const member = findMember(state, 'Agreement', agreementOf(state, subject)?.name ?? '');
-  return member ? specAt<AgreementSpec>(state, member.hash).parties : [];
+  return member ? partiesNow(state, member.hash) : [];
 }
 
 const IS_NODE = /^(node|validator)\//;

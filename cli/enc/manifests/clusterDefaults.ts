@@ -28,9 +28,9 @@ export const clusterDefaultsOf = (manifests: readonly Manifest[], namespace: str
   limitRanges: manifests.filter((one) => isKind(one, '', 'LimitRange')).map((one) => ({ ...one, metadata: { namespace, ...one.metadata } })),
 });
 
-/** Undefined when its class is not known. */
+/** Undefined when its class is not known. Of two of a name the later counts, as when they are applied. */
 export function priorityOf({ priorityClassName: name }: PodSpecLike, { priorityClasses }: ClusterDefaults): number | undefined {
-  const found = priorityClasses.find(({ metadata, globalDefault }) => (name ? metadata.name === name : globalDefault));
+  const found = priorityClasses.findLast(({ metadata, globalDefault }) => (name ? metadata.name === name : globalDefault));
   return Number.isSafeInteger(found?.value) ? found!.value : name ? undefined : 0;
 }
 

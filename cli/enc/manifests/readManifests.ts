@@ -4,7 +4,7 @@ import path from 'node:path';
 import { withoutNulls } from '../../../api/withoutNulls.js';
 import { CliError } from '../../bpci/cliError.js';
 import { inputName } from '../../readInput.js';
-import { yamlDocuments } from '../yamlInput.js';
+import { yamlDocuments, type Reading } from '../yamlInput.js';
 
 export interface Manifest {
   file: string;
@@ -59,6 +59,6 @@ export function mustHaveTextLabels(of: string, { labels, annotations }: { labels
 }
 
 /** '-' is standard input. Throws CliError naming the file and what is wrong with it. */
-export function readManifests(flag: string, given: readonly string[]): Manifest[] {
-  return given.flatMap((one) => filesOf(flag, one)).flatMap((file) => yamlDocuments(flag, file).flatMap(({ value }) => manifestOf(inputName(file), withoutNulls(value))));
+export function readManifests(flag: string, given: readonly string[], reading: Reading = {}): Manifest[] {
+  return given.flatMap((one) => filesOf(flag, one)).flatMap((file) => yamlDocuments(flag, file, reading).flatMap(({ value }) => manifestOf(inputName(file), withoutNulls(value))));
 }
