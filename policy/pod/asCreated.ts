@@ -1,4 +1,5 @@
 // A template's pod with what the API server fills in and policies ask for: its service account, the volume with that account's token, AppArmor profiles, and requests of the pod as a whole.
+import { containersOf } from './podFacts.js';
 import type { ContainerLike, PodLike, PodSpecLike } from './podLike.js';
 
 const APP_ARMOR = 'container.apparmor.security.beta.kubernetes.io/';
@@ -17,10 +18,10 @@ function withProfiles(spec: PodSpecLike, annotations: Readonly<Record<string, st
 
 /** A limit of the pod as a whole is its request, unless it or one of its containers asks for that resource. */
 function withRequests(spec: PodSpecLike): PodSpecLike {
-  const { resources, containers = [], initContainers = [] } = spec;
+  const { resources } = spec;
   if (!resources?.limits) return spec;
-  const isAsked = (name: string) => [...containers, ...initContainers].some((one) => (one.resources?.requests?.[name] ?? one.resources?.limits?.[name]) !== undefined);
-  return { ...spec, resources: { ...resources, requests: { ...Object.fromEntries(Object.entries(resources.limits).filter(([name]) => !isAsked(name))), ...resources.requests } } };
+  const asked = new Set(containersOf(spec).flatMap((one) => Object.keys({ ...one.resources?.requests, ...one.resources?.limits })));
+  return { ...spec, resources: { ...resources, requests: { ...Object.fromEntries(Object.entries(resources.limits).filter(([name]) => !asked.has(name))), ...resources.requests } } };
 }
 
 export function asCreated({ metadata, spec = {} }: PodLike): PodLike {
