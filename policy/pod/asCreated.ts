@@ -5,6 +5,12 @@ import type { ContainerLike, PodLike, PodSpecLike } from './podLike.js';
 const APP_ARMOR = 'container.apparmor.security.beta.kubernetes.io/';
 const profileTypeOf = (annotation: string) => ({ 'runtime/default': 'RuntimeDefault', unconfined: 'Unconfined' })[annotation] ?? (annotation.startsWith('localhost/') ? 'Localhost' : undefined);
 
+/** With each container and init container changed so. */
+export function withContainers(spec: PodSpecLike, changed: (container: ContainerLike) => ContainerLike): PodSpecLike {
+  const { containers, initContainers } = spec;
+  return { ...spec, ...(containers && { containers: containers.map(changed) }), ...(initContainers && { initContainers: initContainers.map(changed) }) };
+}
+
 /** Charts from before Kubernetes 1.30 state a container's AppArmor profile in an annotation, which counts where the container has none of its own. */
 function withProfiles(spec: PodSpecLike, annotations: Readonly<Record<string, string>>): PodSpecLike {
   if (!Object.keys(annotations).some((key) => key.startsWith(APP_ARMOR))) return spec;
@@ -12,8 +18,7 @@ function withProfiles(spec: PodSpecLike, annotations: Readonly<Record<string, st
     const type = profileTypeOf(annotations[`${APP_ARMOR}${container.name}`] ?? '');
     return type === undefined ? container : { ...container, securityContext: { appArmorProfile: { type }, ...container.securityContext } };
   };
-  const { containers, initContainers } = spec;
-  return { ...spec, ...(containers && { containers: containers.map(profiled) }), ...(initContainers && { initContainers: initContainers.map(profiled) }) };
+  return withContainers(spec, profiled);
 }
 
 /** A limit of the pod as a whole is its request, unless it or one of its containers asks for that resource. */

@@ -1,16 +1,17 @@
 // Exec, attach, port-forward and proxies: a connection carries a pod's data to whoever opened it, so it is judged as a flow to that person's region.
 import { REGION_GROUP, REGIONS } from '../../api/labels.js';
 import { recipientFault } from '../../api/noticeRecipient.js';
-import { stateKeys, type AdmissionRecord, type NodeRecord } from '../../chain/types.js';
+import type { AdmissionRecord } from '../../chain/types.js';
 import { evaluate } from '../../policy/evaluate.js';
 import type { PodLike } from '../../policy/pod/podLike.js';
 import { endOf } from '../../policy/trafficLight/endOf.js';
 import type { AdmissionFacts, NodeFacts, Obligation, PolicySet, Violation } from '../../policy/types.js';
 import { guard } from '../../policy/violation.js';
 import type { AdmissionRequest } from '../admission/review.js';
-import { factsOf, type Check, type CheckContext, type Hint } from './check.js';
+import { factsOf, type Check, type Hint } from './check.js';
 import { enforcementOf } from './enforcement.js';
 import { connectionOutside } from './outside.js';
+import { admissionOf, nodeOf } from './podRecords.js';
 
 /** Regions of the person's groups; whoever is in none may be anywhere. */
 export function regionsOf(groups: readonly string[]): string[] {
@@ -49,11 +50,8 @@ interface Running {
   node: NodeFacts | undefined;
 }
 
-async function runningAs(pod: PodLike, { facts }: AdmissionRecord, { client }: CheckContext): Promise<Running> {
-  const nodeName = pod.spec?.nodeName;
-  const node = nodeName ? (await client.getState<NodeRecord>(stateKeys.node(nodeName))).value : undefined;
-  return { admitted: facts.time, labels: pod.metadata?.labels ?? facts.pod?.labels ?? {}, node };
-}
+const runningAs = ({ metadata }: PodLike, { facts }: AdmissionRecord, node: NodeFacts | undefined): Running =>
+  ({ admitted: facts.time, labels: metadata?.labels ?? facts.pod?.labels ?? {}, node });
 
 /** What the recorded facts do not refuse by themselves. Rules about its node count, and both the labels that it was admitted with and those that it has. Its node's region is no destination of the connection. */
 function guardsOf(set: PolicySet, facts: AdmissionFacts, { admitted, labels, node }: Running): Violation[] {
@@ -78,10 +76,10 @@ export const checkConnect: Check = async (asked, context) => {
   if (!enforcement) return connectionOutside(request, context);
   const pod = await context.pod(request.namespace, request.name);
   const uid = pod?.metadata?.uid ?? '';
-  const admission = uid === '' ? undefined : (await context.client.getState<AdmissionRecord>(stateKeys.admission(uid))).value;
+  const admission = await admissionOf(uid, context);
   const object = { kind: 'Pod', namespace: request.namespace, name: request.name, uid, specHash: admission?.facts.object.specHash ?? '' };
   if (!admission?.facts.data) return factsOf(request, context, { ...enforcement, object, guards: [nothingKnown(request)] });
-  const running = await runningAs(pod as PodLike, admission, context);
+  const running = runningAs(pod as PodLike, admission, await nodeOf(pod as PodLike, context));
   const given = { ...enforcement, object, ...flowOf(admission, request.groups) };
   return factsOf(request, context, { ...given, guards: guardsOf(context.client.policySet(), factsOf(request, context, given), running) });
 };

@@ -1,6 +1,5 @@
 // Rules that refuse are not enforced on what runs: a pod that they would refuse with its new labels, or keep off its node, must not get them later.
 import { isDeepStrictEqual } from 'node:util';
-import { stateKeys, type AdmissionRecord, type NodeRecord } from '../../chain/types.js';
 import { compilePolicySet, type CompiledBisoRule } from '../../policy/compiledPolicySet.js';
 import { evaluate } from '../../policy/evaluate.js';
 import { MOST_LABELS } from '../../policy/expressionVariables.js';
@@ -15,6 +14,7 @@ import { factsOf, type CheckContext } from './check.js';
 import { enforcementOf } from './enforcement.js';
 import { identityOf } from './podIdentity.js';
 import { podObjectOf, podOf } from './podObject.js';
+import { admissionOf, nodeOf } from './podRecords.js';
 
 type Labels = PodFacts['labels'];
 
@@ -24,8 +24,7 @@ const PAST_ADMISSION = 2 * MOST_LABELS;
 /** What the pod was judged by, for its Workload may be another by now, or gone. Until a block has that verdict, what it would be judged by now. */
 async function admittedAs(request: AdmissionRequest, context: CheckContext): Promise<Partial<AdmissionFacts> & Pick<AdmissionFacts, 'pod' | 'data' | 'guards'>> {
   const pod = (request.oldObject ?? {}) as PodLike;
-  const uid = request.oldObject?.metadata?.uid;
-  const admission = uid ? (await context.client.getState<AdmissionRecord>(stateKeys.admission(uid))).value : undefined;
+  const admission = await admissionOf(request.oldObject?.metadata?.uid, context);
   if (admission) return admission.facts;
   const [identity, read] = [await identityOf(request, pod, context), readPod(pod)];
   // One that has no data and names no Workload was never admitted, and is removed whatever its labels are.
@@ -65,11 +64,11 @@ export async function relabelGuards(request: AdmissionRequest, context: CheckCon
   const { pod, guards, ...admitted } = await admittedAs(request, context);
   if (!pod || !admitted.data) return guards;
   const facts = factsOf(request, context, { ...admitted, ...enforcement, time: context.now(), object: podObjectOf(request), pod: { ...pod, labels: after } });
-  return refusedThere(facts, Object.keys(before).length > PAST_ADMISSION ? pod.labels : before, podOf(request).spec?.nodeName, context);
+  const node = await nodeOf(podOf(request), context);
+  return refusedThere(context.client.policySet(), facts, Object.keys(before).length > PAST_ADMISSION ? pod.labels : before, node);
 }
 
-async function refusedThere(facts: AdmissionFacts, before: Labels, nodeName: string | undefined, { client }: CheckContext): Promise<Violation[]> {
-  const node = nodeName ? (await client.getState<NodeRecord>(stateKeys.node(nodeName))).value : undefined;
-  const refusals = newRefusals(client.policySet(), facts, before, node);
-  return node || refusals.length > 0 ? refusals : undecided(client.policySet(), facts, before);
+function refusedThere(set: PolicySet, facts: AdmissionFacts, before: Labels, node: NodeFacts | undefined): Violation[] {
+  const refusals = newRefusals(set, facts, before, node);
+  return node || refusals.length > 0 ? refusals : undecided(set, facts, before);
 }

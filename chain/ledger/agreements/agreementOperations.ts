@@ -148,17 +148,19 @@ function mustLeaveRoom(state: Overlay, { height }: BlockContext, { name, spec }:
     throw new Refusal('LimitReached', `account ${sender} is a party to ${MAX_OF_ONE} agreements, the most that it may deploy itself; remove some that have ended, or ${whoElse}`);
 }
 
+const isPartyTo = (state: Overlay, { hash }: PolicySetMember, account: string): boolean => partiesNow(state, hash).some(({ publicKey }) => publicKey === account);
+
 /** Since version 2. One that has ended still says what becomes of its pods: no stranger removes it, or puts another in its place. */
 function mustLeaveEnded(state: Overlay, { height }: BlockContext, name: string, sender: string): void {
   const member = findMember(state, 'Agreement', name);
   if (!member || protocolAt(state, height) < 2 || accountOf(state, sender).roles.includes('operator')) return;
-  if (!partiesNow(state, member.hash).some(({ publicKey }) => publicKey === sender))
+  if (!isPartyTo(state, member, sender))
     throw new Refusal('NotPermitted', `Agreement ${name} has ended, and account ${sender} was no party to it; one of its parties, or an account with the role operator, removes it`);
 }
 
 function terminate({ payload: { name, uid, reason }, body, state, block }: Operation<'agreement.terminate'>): Effect {
   const member = findMember(state, 'Agreement', name);
-  const isParty = member !== undefined && partiesNow(state, member.hash).some(({ publicKey }) => publicKey === body.sender);
+  const isParty = member !== undefined && isPartyTo(state, member, body.sender);
   // Since version 2 who signed it needs no role to end it.
   if (!isParty || protocolAt(state, block.height) < 2) mustHaveRole(accountOf(state, body.sender), ['operator', 'party'], 'agreement.terminate');
   if (member?.uid !== uid) return applied('Absent', `Agreement ${name} with uid ${uid} is not on the ledger`);

@@ -1,4 +1,5 @@
 // What the API server's admission plugins Priority and LimitRanger give a pod, from the PriorityClasses and LimitRanges among the manifests. Pure.
+import { withContainers } from '../../../policy/pod/asCreated.js';
 import type { ContainerLike, PodSpecLike } from '../../../policy/pod/podLike.js';
 import { isKind, type Manifest } from './readManifests.js';
 
@@ -42,6 +43,5 @@ export function withLimitRanges(spec: PodSpecLike, namespace: string, { limitRan
       const usual = { ...item.max, ...item.default };
       return { ...given, resources: { limits: { ...usual, ...limits }, requests: { ...item.min, ...usual, ...item.defaultRequest, ...limits, ...requests } } };
     }, container);
-  const { containers, initContainers } = spec;
-  return { ...spec, ...(containers && { containers: containers.map(filled) }), ...(initContainers && { initContainers: initContainers.map(filled) }) };
+  return withContainers(spec, filled);
 }

@@ -1,0 +1,12 @@
+// What the ledger has of a pod that is there already.
+import { stateKeys, type AdmissionRecord, type NodeRecord } from '../../chain/types.js';
+import type { PodLike } from '../../policy/pod/podLike.js';
+import type { CheckContext } from './check.js';
+
+/** Undefined until a block has its verdict. */
+export const admissionOf = async (uid: string | undefined, { client }: CheckContext): Promise<AdmissionRecord | undefined> =>
+  uid ? (await client.getState<AdmissionRecord>(stateKeys.admission(uid))).value : undefined;
+
+/** Undefined while it is on no committed node. */
+export const nodeOf = async ({ spec }: PodLike, { client }: CheckContext): Promise<NodeRecord | undefined> =>
+  spec?.nodeName ? (await client.getState<NodeRecord>(stateKeys.node(spec.nodeName))).value : undefined;
