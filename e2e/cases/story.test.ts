@@ -113,15 +113,22 @@ describe('on the live cluster', () => {
 
   it('the receipt of a pod that ends says what its kubelet measured of it, and nothing that it did not', () => withStory(stack, async ({ kubectl, enc }) => {
     const pods = await getJson<{ items: RunningPod[] }>(kubectl, ['pods', '-n', 'payments', '--field-selector=status.phase=Running']);
+    const receiptsOf = async ({ metadata }: RunningPod) =>
+      JSON.parse((await enc(['receipts', '--for', `pod/${metadata.name}`, '-n', 'payments', '-o', 'json'])).stdout) as { code: string; resourceUsage: Record<string, number> | null }[];
+    // As beside the cluster of `make up`, which has the machine's one real node: no kubelet measures anything.
+    if (stack.cluster.realNodes.length === 0) {
+      const simulated = pods!.items[0]!;
+      await must(kubectl, ['delete', 'pod', simulated.metadata.name, '-n', 'payments', '--timeout=60s']);
+      const end = await waitFor('the receipt of its end', async () => (await receiptsOf(simulated)).find(({ code }) => ['Released', 'Completed', 'Failed'].includes(code)));
+      expect(end.resourceUsage).toBeNull();
+      return;
+    }
     const oldest = pods!.items.filter(({ spec }) => stack.cluster.realNodes.includes(spec.nodeName)).toSorted((a, b) => a.status.startTime.localeCompare(b.status.startTime))[0]!;
     await waitFor('a few samples of it', () => Promise.resolve(Date.now() - Date.parse(oldest.status.startTime) > SAMPLED_MS));
     const metrics = await must(kubectl, ['get', '--raw', `/api/v1/nodes/${oldest.spec.nodeName}/proxy/metrics/cadvisor`]);
     const counted = storageOperationsIn(metrics.split('\n').filter(countsOperations)).has(oldest.metadata.uid);
     await must(kubectl, ['delete', 'pod', oldest.metadata.name, '-n', 'payments', '--timeout=60s']);
-    const used = await waitFor('the receipt of its end', async () => {
-      const { stdout } = await enc(['receipts', '--for', `pod/${oldest.metadata.name}`, '-n', 'payments', '-o', 'json']);
-      return (JSON.parse(stdout) as { resourceUsage: Record<string, number> | null }[]).find(({ resourceUsage }) => resourceUsage !== null)?.resourceUsage;
-    });
+    const used = await waitFor('the receipt of its end', async () => (await receiptsOf(oldest)).find(({ resourceUsage }) => resourceUsage !== null)?.resourceUsage);
     expect(used).toMatchObject({ cpuTimeUsed: expect.any(Number) as number, memoryPeak: expect.any(Number) as number });
     expect(used!.cpuTimeUsed).toBeGreaterThan(0);
     expect(used!.memoryPeak).toBeGreaterThan(1024 * 1024);
