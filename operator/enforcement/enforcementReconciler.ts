@@ -19,7 +19,7 @@ import type { AdmissionBook } from './admissionBook.js';
 import type { ClusterDns } from './clusterDns.js';
 import { changedSince } from './changedSince.js';
 import { decide, STOP_WITHIN_S, TEMPLATE_HASHES, type Seen, type Step } from './decide.js';
-import { judge, type Judgement } from './judge.js';
+import { judge, type Judgement, type RunningPod } from './judge.js';
 import { CUT_POLICY, type NetworkPolicy } from './networkPolicies.js';
 import type { NodeRegions } from './nodeRegions.js';
 import { openedBy } from './openedBy.js';
@@ -93,13 +93,21 @@ export class EnforcementReconciler implements Reconciler {
     const region = await this.sources.regions.of(pod.spec.nodeName);
     const node = compilePolicySet(client.policySet()).asksForNode(facts.data!) ? await this.sources.regions.record(pod.spec.nodeName) : undefined;
     const changed = changedSince(facts.pod!, pod);
-    const judgement = changed === undefined ? judge(client.policySet(), { facts, region, node, time: this.sources.now(), labels: ownLabels(pod) }) : stopped('ChangedAfterAdmission', `pod ${namespace}/${pod.metadata.name}: ${changed}`);
+    const judgement = changed === undefined ? await this.#judge(pod, { facts, region, node, time: this.sources.now(), labels: ownLabels(pod) }) : stopped('ChangedAfterAdmission', `pod ${namespace}/${pod.metadata.name}: ${changed}`);
     return this.#act(pod, judgement, await this.#decide(pod, judgement, region));
   }
 
   async showFailure(uid: string, { code, message }: { code: string; message: string }): Promise<void> {
     const pod = this.sources.running.get(uid);
     if (pod) await this.sources.events.record(pod, { type: 'Warning', reason: code, note: message, action: 'Enforce' });
+  }
+
+  /** How it was placed is read only where that can change the remedy. */
+  async #judge(pod: Pod, running: RunningPod): Promise<Judgement> {
+    const set = this.sources.client.policySet();
+    const judgement = judge(set, running);
+    if (judgement.remedy !== 'report' || !set.clusters.some(({ spec }) => spec.breakGlass)) return judgement;
+    return judge(set, { ...running, openedByGlass: await this.sources.decisions.openedByGlass(pod) });
   }
 
   /** It was let in under an EncCluster that is still there, in a namespace that this one would still enforce. */

@@ -27,6 +27,8 @@ export interface RunningPod {
   time: number;
   /** That it has now; as it was admitted when absent. */
   labels?: Readonly<Record<string, string>>;
+  /** Policies that a break-glass opened for its placement: it has never met them, and does not outlive the emergency. */
+  openedByGlass?: readonly string[];
 }
 
 /** What an agreement's own rules call for when it is no longer in force; cutting its connections where they say nothing, or others have taken its name. */
@@ -45,7 +47,7 @@ function actionOf({ policies }: PolicySet, { kind, name, action }: Violation): V
   return own === undefined || own === 'audit' ? action : own;
 }
 
-function remedyOf(set: PolicySet, violation: Violation, facts: AdmissionFacts, movable: boolean): Remedy {
+function remedyOf(set: PolicySet, violation: Violation, { facts, openedByGlass = [] }: RunningPod, movable: boolean): Remedy {
   if (violation.action === 'audit') return 'none';
   // 'exists': it has ended, and somebody deleted it since.
   const isAgreement = violation.kind === 'Agreement';
@@ -53,7 +55,7 @@ function remedyOf(set: PolicySet, violation: Violation, facts: AdmissionFacts, m
   const action = actionOf(set, violation);
   if (action === 'terminate_connection') return 'cut';
   // Another node cures what no other place would refuse; what the data's own destinations violate, only ending the flow does.
-  if (action === 'migrate_workload' || violation.kind === 'TrafficRule' || isAgreement) return movable ? 'migrate' : 'cut';
+  if (action === 'migrate_workload' || violation.kind === 'TrafficRule' || isAgreement || openedByGlass.includes(violation.name)) return movable ? 'migrate' : 'cut';
   return 'report';
 }
 
@@ -66,7 +68,8 @@ export function judge(set: PolicySet, running: RunningPod): Judgement {
   return graver(now.remedy, admitted.remedy) === now.remedy ? now : admitted;
 }
 
-function judgeAs(set: PolicySet, { facts, region, node, time }: RunningPod): Judgement {
+function judgeAs(set: PolicySet, running: RunningPod): Judgement {
+  const { facts, region, node, time } = running;
   const pod = facts.pod!;
   const now = { ...facts, time };
   const verdict = evaluate(set, { ...now, pod: { ...pod, pinnedRegions: region === undefined ? pod.pinnedRegions : [region] } }, node ? { node } : {});
@@ -75,7 +78,7 @@ function judgeAs(set: PolicySet, { facts, region, node, time }: RunningPod): Jud
   const refusing = verdict.violations.filter(({ action }) => action !== 'audit');
   return refusing.reduce<Judgement>(
     (gravest, violation) => {
-      const remedy = remedyOf(set, violation, facts, movable);
+      const remedy = remedyOf(set, violation, running, movable);
       return gravest.because === undefined || graver(remedy, gravest.remedy) !== gravest.remedy ? { verdict, remedy, because: violation } : gravest;
     },
     { verdict, remedy: 'report' },

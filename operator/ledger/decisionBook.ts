@@ -17,8 +17,11 @@ interface Placed {
   state?: SchedulingDecision['state'];
   /** Absent while nobody has asked for it. */
   receiptId?: string | undefined;
+  /** Absent while nobody has asked: receipts do not tell. */
+  openedByGlass?: readonly string[];
 }
 
+const NONE: readonly string[] = [];
 const PLACEMENT = '"operationType":"placement.';
 /** After these a pod has no placement: one that was released may come back, with its cluster's restored backup, and one that could not get to its node waits for another. */
 const WITHOUT: readonly string[] = ['Released', 'Waiting', 'RefusedByPolicy'];
@@ -36,7 +39,7 @@ export class DecisionBook {
     private readonly client: ChainClient,
     private readonly logger: Logger,
   ) {
-    this.#placed = new RecordCopy(client, stateKeys.decision(''), ({ targetNode: node, height, state }) => ({ node, height, state }));
+    this.#placed = new RecordCopy(client, stateKeys.decision(''), ({ targetNode: node, height, state, openedByGlass = NONE }) => ({ node, height, state, openedByGlass }));
   }
 
   /** Everything the ledger has, in one listing; once. */
@@ -72,6 +75,14 @@ export class DecisionBook {
   /** Where a certified decision put it. */
   async nodeOf(pod: Pod): Promise<string | undefined> {
     return (await this.#placement(pod))?.node;
+  }
+
+  /** The policies that a break-glass opened for its placement. */
+  async openedByGlass(pod: Pod): Promise<readonly string[]> {
+    const placed = await this.#placement(pod);
+    if (!placed) return NONE;
+    const read = () => this.client.getState<SchedulingDecision>(stateKeys.decision(pod.metadata.uid), { minHeight: placed.height });
+    return (placed.openedByGlass ??= (await read()).value?.openedByGlass ?? NONE);
   }
 
   /**

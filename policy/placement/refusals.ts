@@ -1,7 +1,8 @@
 // What the policies say of a pod on each node: asked once for a region and all pods that are alike, or for each node where a rule asks for more than its region.
 import { compilePolicySet } from '../compiledPolicySet.js';
 import { evaluate } from '../evaluate.js';
-import type { AdmissionFacts, LedgerNode, PolicySet } from '../types.js';
+import { isCurrent } from '../exceptions.js';
+import type { AdmissionFacts, LedgerNode, PolicySet, Verdict } from '../types.js';
 
 /** What refuses a node: the rule's name, and why. */
 export interface PolicyRefusal {
@@ -27,9 +28,21 @@ function likeness({ operation, time, user, cluster, namespace, workload, data, p
 }
 
 /** The verdict for a node is that of a pod pinned to its region, with the node known where a rule asks for it. */
-function ask(set: PolicySet, facts: AdmissionFacts, { name, region, zone, labels, operator }: LedgerNode, each: boolean): Answer {
+function verdictOn(set: PolicySet, facts: AdmissionFacts, { name, region, zone, labels, operator }: LedgerNode, each: boolean): Verdict {
   const node = { name, region, zone, labels, ...(operator === undefined ? {} : { operator }) };
-  const { decision, violations, message } = evaluate(set, { ...facts, pod: { ...facts.pod!, pinnedRegions: [region] } }, each ? { node } : {});
+  return evaluate(set, { ...facts, pod: { ...facts.pod!, pinnedRegions: [region] } }, each ? { node } : {});
+}
+
+/** Names of the BisoPolicies that a break-glass keeps from being asked, if the pod could not run on this node without exceptions; else none. */
+export function openedByGlass(set: PolicySet, facts: AdmissionFacts, node: LedgerNode): string[] {
+  if (!set.exceptions?.some((exception) => exception.spec.breakGlass && isCurrent(exception, facts.time))) return [];
+  const { exceptions = [], without } = verdictOn(set, facts, node, true);
+  const opened = without?.decision === 'refuse' ? exceptions.filter(({ kind, breakGlass }) => breakGlass && kind === 'BisoPolicy') : [];
+  return [...new Set(opened.map(({ policy }) => policy))];
+}
+
+function ask(set: PolicySet, facts: AdmissionFacts, node: LedgerNode, each: boolean): Answer {
+  const { decision, violations, message } = verdictOn(set, facts, node, each);
   if (decision === 'allow') return { refusal: undefined };
   const first = violations.find(({ action }) => action !== 'audit');
   if (!first) return { refusal: { by: 'the policies', reason: message }, own: true };

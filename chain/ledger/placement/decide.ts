@@ -1,6 +1,7 @@
 // Writes the decision that places a pod, with what follows from it: the fee, the node's resources, the lease of its storage, its owner's state (agreement 1.1, 1.3).
-import type { PodFacts } from '../../../policy/types.js';
-import { stateKeys, type AdmissionRecord, type ObjectReference, type SchedulingDecision } from '../../types.js';
+import { openedByGlass } from '../../../policy/placement/refusals.js';
+import type { AdmissionFacts, PodFacts } from '../../../policy/types.js';
+import { stateKeys, type AdmissionRecord, type NodeRecord, type ObjectReference, type SchedulingDecision } from '../../types.js';
 import { watchLatency } from '../court/serviceLevels.js';
 import { payFee } from '../fees/fees.js';
 import { openLease } from '../fees/leases.js';
@@ -36,6 +37,7 @@ export function decide(state: Overlay, block: BlockContext, asker: string, admis
     time: block.timestamp,
     state: 'Scheduled',
     explanation: { message, nodes },
+    ...emergencyOf(state, block, facts, node),
   };
   const payer = payerOf(state, facts.object.namespace, asker);
   payFee(state, payer, 'scheduling', block.parameters.schedulingFee);
@@ -49,6 +51,12 @@ export function decide(state: Overlay, block: BlockContext, asker: string, admis
   if (state.read(stateKeys.waiting(uid)) !== undefined) state.remove(stateKeys.waiting(uid));
   else if (!mayHaveToWait(state, block, facts.pod!)) return watchLatency(state, block, { operator: asker, podUid: uid, ms: chainTimeSince(state, block, time) });
   return undefined;
+}
+
+/** By it the operator knows, when the emergency is over, which pods it had let in (ADR 14). */
+function emergencyOf(state: Overlay, { height, timestamp, policy }: BlockContext, facts: AdmissionFacts, node: string): Pick<SchedulingDecision, 'openedByGlass'> {
+  const opened = protocolAt(state, height) >= 2 ? openedByGlass(policy.set, { ...facts, time: timestamp }, state.read<NodeRecord>(stateKeys.node(node))!) : [];
+  return opened.length > 0 ? { openedByGlass: opened } : {};
 }
 
 /** Volume types that are claims: a pod is placed once they have their volumes, which whoever made the pod may see to later. */
