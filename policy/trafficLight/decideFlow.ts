@@ -5,7 +5,7 @@ import type { CompiledTrafficRule } from '../compiledPolicySet.js';
 import { selects } from '../labelSelector.js';
 import type { Question } from '../question.js';
 import { expandRegion } from '../regions.js';
-import type { Classification, FlowDecision, Light, Violation } from '../types.js';
+import { FLOW_OPERATION, protocolOf, type Classification, type FlowDecision, type Light, type Violation } from '../types.js';
 import { violationOf } from '../violation.js';
 import { conditionsHold, type Matching } from './flowConditions.js';
 
@@ -68,11 +68,20 @@ function byDefault({ data: { classification }, ends: { sourceClearance, destinat
 const obligationsOf = (name: string, spec: TrafficRuleSpec): FlowDecision['obligations'] =>
   (spec.light === 'Yellow' ? spec.obligations : []).map(({ type, parameters }) => ({ type, parameters: parameters ?? {}, rule: name }));
 
-function decidedBy({ rule: { name, spec } }: CompiledTrafficRule, { data }: Question, { source, destination }: Pair, error: string | undefined): FlowFinding {
+/** A pod's flow is ended by its NetworkPolicy; one that is no pod's by the answer, since protocol version 2. */
+function passedEnd({ policies, facts }: Question, obligations: FlowDecision['obligations']): string | undefined {
+  if (facts.operation !== FLOW_OPERATION || protocolOf(policies.set) < 2) return undefined;
+  const at = obligations.find(({ type }) => type === 'expire')?.parameters.at;
+  return at !== undefined && Date.parse(at) <= facts.time ? `permitted it until ${at}` : undefined;
+}
+
+function decidedBy({ rule: { name, spec } }: CompiledTrafficRule, question: Question, { source, destination }: Pair, error: string | undefined): FlowFinding {
+  const { data } = question;
   const failed = error !== undefined;
-  const light = failed ? 'Red' : spec.light;
-  const reason = failed ? `rule ${name} cannot be evaluated: ${error}` : `rule ${name}`;
-  const flow: FlowDecision = { sourceRegion: source, destinationRegion: destination, light, rule: name, reason, obligations: failed ? [] : obligationsOf(name, spec) };
+  const obligations = obligationsOf(name, spec);
+  const closed = failed ? `cannot be evaluated: ${error}` : passedEnd(question, obligations);
+  const [light, reason] = closed === undefined ? [spec.light, `rule ${name}`] : ['Red' as const, `rule ${name} ${closed}`];
+  const flow: FlowDecision = { sourceRegion: source, destinationRegion: destination, light, rule: name, reason, obligations: closed === undefined ? obligations : [] };
   if (light !== 'Red') return { flow, outcome: 'pass', violation: null };
   const message = `the flow ${source} → ${destination} of ${data.classification} data is Red: ${reason}`;
   const violation = violationOf({ kind: 'TrafficRule', name, rule: '', message, action: 'reject_workload' }, spec.clause, 'keep the data out of that region');

@@ -21,6 +21,8 @@ function aFlow({ data, source, destination, live }: Given = {}): FlowRequest {
   };
 }
 const toUs = (more: Parameters<typeof aTrafficRule>[1] = {}) => aTrafficRule('to-us', { destination: { regions: ['US'] }, ...more });
+const TRUSTED = 'pod.images.all(i, i.startsWith("registry.bank/"))';
+const until = (time: number) => toUs({ light: 'Yellow', obligations: [{ type: 'expire', parameters: { at: new Date(time).toISOString() } }] });
 const notShop = { matchExpressions: [{ key: 'app', operator: 'NotIn' as const, values: ['shop'] }] };
 const forbidding = (operation: 'Process' | 'Transfer') => aPolicy('never', { rules: [aRule({ match: { operationTypes: [operation] }, requirement: { expression: 'false' } })] });
 
@@ -53,6 +55,12 @@ describe('evaluateFlow', () => {
     ['a Red rule about the sick, and it is well', { rules: [toUs({ light: 'Red', priority: 900, conditions: { healthy: false } }), aTrafficRule('all')] }, { live: { healthy: true } }, 'Green', /allowed/],
     ['an expression over what was measured', { rules: [toUs({ conditions: { expression: 'flow.encrypted && flow.requestsPerSecond < 5 && flow.destinationClassification == "Restricted"' } })] }, { live: { encrypted: true, requestsPerSecond: 4 } }, 'Green', /allowed/],
     ['an expression over what was not measured', { rules: [toUs({ conditions: { expression: 'flow.requestsPerSecond < 5' } })] }, {}, 'Red', /no TrafficRule/],
+    ['a rule that permits by what only a pod has', { protocol: 2, rules: [toUs({ conditions: { expression: TRUSTED } })] }, {}, 'Red', /no TrafficRule/],
+    ['that rule under version 1', { protocol: 1, rules: [toUs({ conditions: { expression: TRUSTED } })] }, {}, 'Green', /allowed/],
+    ['a Red rule that asks for it besides', { protocol: 2, rules: [toUs({ light: 'Red', priority: 900, conditions: { expression: 'pod.privileged || !flow.encrypted' } }), aTrafficRule('all')] }, {}, 'Red', /to-us/],
+    ['a rule whose end is to come', { protocol: 2, rules: [until(NOON + 1_000)] }, {}, 'Yellow', /under expire/],
+    ['a rule whose end has come', { protocol: 2, rules: [until(NOON), aTrafficRule('all', { priority: 0 })] }, {}, 'Red', /rule to-us permitted it until 2026-06-01T12:00/],
+    ['that rule under version 1, too', { protocol: 1, rules: [until(NOON)] }, {}, 'Yellow', /under expire/],
     ['a policy on regions', { policies: [euOnly], rules: [toUs()] }, {}, 'Red', /geographic-data-sovereignty/],
     ['a policy that asks what only a pod has', { policies: [aPolicy('limits', { rules: [aRule({ requirement: { expression: 'pod.serviceAccount != ""' } })] })], rules: [toUs()] }, {}, 'Green', /allowed/],
     ['a policy on encryption, and it is encrypted', { policies: [aPolicy('enc', { rules: [aRule({ requirement: { expression: '"enc.metanode.io/encryption-in-transit" in pod.labels' } })] })], rules: [toUs()] }, { live: { encrypted: true } }, 'Green', /allowed/],

@@ -3,7 +3,7 @@ import { parseAmount } from '../../api/amounts.js';
 import type { CompiledTrafficRule } from '../compiledPolicySet.js';
 import { firstLine } from '../expressionRun.js';
 import type { Question } from '../question.js';
-import type { FlowFacts, LiveFacts } from '../types.js';
+import { FLOW_OPERATION, protocolOf, type FlowFacts, type LiveFacts } from '../types.js';
 
 const MINUTES_PER_DAY = 1_440;
 /** Since midnight, of HH:MM. */
@@ -45,13 +45,15 @@ export interface Matching {
   error?: string;
 }
 
-export function conditionsHold(compiled: CompiledTrafficRule, { facts, node, agreements, ends, bounds }: Question, flow: Pick<FlowFacts, 'sourceRegion' | 'destinationRegion' | 'destinationClassification'>): Matching {
+export function conditionsHold(compiled: CompiledTrafficRule, { policies, facts, node, agreements, ends, bounds }: Question, flow: Pick<FlowFacts, 'sourceRegion' | 'destinationRegion' | 'destinationClassification'>): Matching {
   const { rule: { spec }, expression } = compiled;
   const { timeWindow } = spec.conditions ?? {};
   if (!liveConditionsHold(compiled, ends.live)) return { matches: false };
   if (timeWindow && !inTimeWindow(timeWindow, facts.time)) return { matches: false };
   if (!expression) return { matches: true };
   if (!expression.ok) return { matches: true, error: expression.message };
+  // A flow that is no pod's has no images or containers, of which `all` holds whatever it asks.
+  if (expression.expression.needsPod && facts.operation === FLOW_OPERATION && spec.light !== 'Red' && protocolOf(policies.set) >= 2) return { matches: false };
   try {
     return { matches: expression.expression.holds({ facts, node, agreements, flow: flowFactsOf(flow, ends.live), bounds }) };
   } catch (error) {
