@@ -1,7 +1,7 @@
 // The compliance pipeline: court → BISO → traffic light → verdict; a pure function of the policy set and the recorded facts (the plan: ComplianceEnforcementPipeline).
 import { evaluateBiso } from './biso/evaluateBiso.js';
 import { compilePolicySet, type CompiledPolicySet } from './compiledPolicySet.js';
-import { checkAgreements } from './court/checkAgreements.js';
+import { checkAgreements, type LegalFinding } from './court/checkAgreements.js';
 import { allowMessage, describeViolation, refusalMessage } from './message.js';
 import { narrow } from './regions.js';
 import { exceptingFor, NO_EXCEPTIONS, type Excepting } from './exceptions.js';
@@ -27,7 +27,7 @@ function destinationsOf(facts: AdmissionFacts, data: DataFacts): string[] {
 }
 
 /** Verdicts travel in transactions: so many rules and violations are listed one by one, the rest are counted. */
-const MAX_LISTED = 32;
+export const MAX_LISTED = 32;
 const counted = (outcome: RuleEvaluation['outcome'], count: number, what: string): RuleEvaluation[] =>
   count > 0 ? [{ kind: '', name: '', rule: '', outcome, reason: `${what}: ${count}` }] : [];
 
@@ -56,13 +56,20 @@ export interface Circumstances {
   ends?: FlowEnds;
   /** That the facts are within these, and expressions were paid for accordingly (costOnFacts.ts). */
   bounds?: Bounds | undefined;
+  /** It lists every violation, for whoever acts on the gravest or looks for one. Such a verdict is not for the ledger. */
+  whole?: true;
 }
 
-function evaluateData(policies: CompiledPolicySet, facts: AdmissionFacts, { node, ends, bounds }: Circumstances, excepting: Excepting): Findings {
+function questionOf(policies: CompiledPolicySet, facts: AdmissionFacts, { node, ends, bounds }: Circumstances, excepting: Excepting): { question: Question; court: LegalFinding } {
   const data = facts.data!;
   const agreementRequired = policies.clusters.some(({ name, spec }) => name === facts.cluster && spec.requireAgreement);
   const court = checkAgreements(policies, facts, data, agreementRequired);
-  const question: Question = { policies, facts, data, node: node ?? null, ends: ends ?? endsOfPod(facts), excepting, agreements: court.inForce, bounds };
+  return { court, question: { policies, facts, data, node: node ?? null, ends: ends ?? endsOfPod(facts), excepting, agreements: court.inForce, bounds } };
+}
+
+function evaluateData(policies: CompiledPolicySet, facts: AdmissionFacts, circumstances: Circumstances, excepting: Excepting): Findings {
+  const data = facts.data!;
+  const { question, court } = questionOf(policies, facts, circumstances, excepting);
   const biso = evaluateBiso(question);
   const flows = destinationsOf(facts, data).map((destination) => decideFlow(question, destination));
   const byRule = flows.filter(({ flow }) => flow.rule !== '');
@@ -87,7 +94,7 @@ function nowhere({ allowedRegions, evaluated, legal }: Findings): Violation[] {
   return [{ kind: 'BisoPolicy', name: names, rule: '', clause: '', regulation: '', message: 'the policies and agreements that apply leave no region to run in', cure, action: 'reject_workload' }];
 }
 
-function verdictOf(set: PolicySet, facts: AdmissionFacts, findings: Findings): Verdict {
+function verdictOf(set: PolicySet, facts: AdmissionFacts, findings: Findings, { whole }: Circumstances): Verdict {
   const all = [...facts.guards, ...findings.violations, ...nowhere(findings)];
   const refusing = all.filter(({ action }) => action !== 'audit');
   const audited = all.filter(({ action }) => action === 'audit');
@@ -101,7 +108,7 @@ function verdictOf(set: PolicySet, facts: AdmissionFacts, findings: Findings): V
     policyHeight: set.policyHeight,
     legal,
     // Until version 2, what refuses could be missing in the list, behind what is only warned of, and nobody saw what to do about a running pod.
-    violations: (protocolOf(set) >= 2 ? [...refusing, ...audited] : all).slice(0, MAX_LISTED),
+    violations: (protocolOf(set) >= 2 ? [...refusing, ...audited] : all).slice(0, whole ? undefined : MAX_LISTED),
     warnings: [
       ...audited.slice(0, MAX_LISTED).map((violation) => `audit: ${describeViolation(violation)}`),
       ...obligations.map(({ type, parameters, rule }) => `Yellow, rule ${rule}: ${type} ${Object.entries(parameters).map(([key, value]) => `${key}=${value}`).join(' ')}`.trim()),
@@ -123,10 +130,16 @@ function withExceptions(verdict: Verdict, excepting: Excepting, without: () => V
   return { ...verdict, warnings: [...verdict.warnings, ...warnings], exceptions, without: { decision, light, allowedRegions, message } };
 }
 
-export function evaluate(set: PolicySet, facts: AdmissionFacts, circumstances: Circumstances = {}): Verdict {
-  if (facts.data === null || facts.cluster === null) return verdictOf(set, facts, NOTHING_ASKED);
+/** The traffic light alone, for a flow of a pod's data to this region, whether or not the pod says that it sends any there. `facts` have data. */
+export function lightTowards(set: PolicySet, facts: AdmissionFacts, destination: string): FlowDecision {
   const policies = compilePolicySet(set);
-  const judge = (excepting: Excepting) => verdictOf(set, facts, evaluateData(policies, facts, circumstances, excepting));
+  return decideFlow(questionOf(policies, facts, {}, exceptingFor(policies, facts)).question, destination).flow;
+}
+
+export function evaluate(set: PolicySet, facts: AdmissionFacts, circumstances: Circumstances = {}): Verdict {
+  if (facts.data === null || facts.cluster === null) return verdictOf(set, facts, NOTHING_ASKED, circumstances);
+  const policies = compilePolicySet(set);
+  const judge = (excepting: Excepting) => verdictOf(set, facts, evaluateData(policies, facts, circumstances, excepting), circumstances);
   const excepting = exceptingFor(policies, facts);
   return withExceptions(judge(excepting), excepting, () => judge(NO_EXCEPTIONS));
 }

@@ -24,8 +24,11 @@ export function concernedBy(before: PolicySet, after: PolicySet): Concerns {
   const agreements = new Set(changed(before.agreements, after.agreements).map(({ name }) => name));
   const everything = Object.keys({ ...before, ...after }).some((key) => !LOOKED_AT.has(key) && !isDeepStrictEqual(before[key as keyof PolicySet], after[key as keyof PolicySet]));
   const clusters = new Set(changed(before.clusters, after.clusters).map(({ name }) => name));
+  // A break-glass opens no policy that an agreement in force requires, whoever's that is.
+  const mayPin = agreements.size > 0 && (after.exceptions ?? []).some(({ spec }) => spec.breakGlass);
   return (data, cluster) =>
     everything ||
+    mayPin ||
     (cluster !== null && clusters.has(cluster)) ||
     data.agreements.some((name) => agreements.has(name)) ||
     policies.some(({ spec }) => includes(spec.classifications, data.classification) && concernsRegion(spec.regions, data.sourceRegion)) ||

@@ -56,6 +56,7 @@ describe('decide', () => {
     ['looks again at what is being moved', step(movedFor(MOVED_WITHIN_MS - 1_000), 'migrate'), { do: 'nothing', againMs: 1_000 }],
     ['takes no time to come for a beginning', step(movedFor(-MOVED_WITHIN_MS), 'migrate'), { do: 'cut' }],
     ['lets go on what a leader with another clock began', step(movedFor(-1_000), 'migrate'), { do: 'nothing' }],
+    ['cuts off at once what is being moved and may run nowhere any more', step(moved, 'cut'), { do: 'cut' }],
     ['stops what is being moved', step(moved, 'stop'), { do: 'stop' }],
   ])('%s', (_name, given, expected) => expect(given).toMatchObject(expected));
 

@@ -81,7 +81,7 @@ function moving(controller: string, seen: Seen): Step {
   // Where one of the others has stopped serving, those that serve are never enough.
   const isReplaced = replacedBy !== undefined && (isLate || pod.metadata.annotations?.[BESIDE_ANNOTATION] === undefined);
   if (isReplaced || serving.length + later >= wanted) return { do: 'removeMoved', ...(replacedBy ? { replacedBy } : {}) };
-  if (isViolating(judgement) && isLate) return cut(seen);
+  if (judgement.remedy === 'cut' || (isViolating(judgement) && isLate)) return cut(seen);
   return { do: 'nothing', why: 'waiting until the pod in its place is placed and ready', ...(lasts < MOVED_WITHIN_MS ? { againMs: MOVED_WITHIN_MS - lasts } : {}) };
 }
 

@@ -1,6 +1,6 @@
 // Re-checks one running pod: gather → judge → decide → act, each action with a receipt. Keys are pod uids.
 import { boundedCache } from '../../api/boundedCache.js';
-import { GROUP, LABELS, RUNTIME_LABELS } from '../../api/labels.js';
+import { RUNTIME_LABELS } from '../../api/labels.js';
 import type { ReceiptReference } from '../../api/index.js';
 import type { ChainClient, FinalisedResult } from '../../chain/client/types.js';
 import { compilePolicySet } from '../../policy/compiledPolicySet.js';
@@ -23,6 +23,7 @@ import { judge, type Judgement, type RunningPod } from './judge.js';
 import { CUT_POLICY, type NetworkPolicy } from './networkPolicies.js';
 import type { NodeRegions } from './nodeRegions.js';
 import { openedBy } from './openedBy.js';
+import { ownLabels, placeLabels, withLabels } from './podLabels.js';
 import type { RunningPods } from './runningPods.js';
 
 export interface EnforcementSources {
@@ -165,7 +166,7 @@ export class EnforcementReconciler implements Reconciler {
     const { uid, namespace } = pod.metadata;
     const [facts, node] = [await admissions.of(uid), await decisions.nodeOf(pod)];
     if (!facts?.pod || node !== pod.spec.nodeName) return undefined;
-    return { ...facts, namespace: { name: namespace, labels: namespaceLabels(namespace) ?? {} }, pod: { ...facts.pod, labels: { ...facts.pod.labels, ...placeLabels(pod) } } };
+    return { ...withLabels(facts, { ...facts.pod.labels, ...placeLabels(pod) }), namespace: { name: namespace, labels: namespaceLabels(namespace) ?? {} } };
   }
 
   /** It came past admission, or was there before its namespace was enforced: what has no certificate does not go on running. */
@@ -292,12 +293,6 @@ function aboutPod({ metadata: { namespace, name, uid } }: Pod, { because }: Judg
 }
 
 const graceOf = ({ spec }: Pod): number => Math.min(Number(spec['terminationGracePeriodSeconds'] ?? STOP_WITHIN_S), STOP_WITHIN_S);
-
-/** As policies see them: without those by which the operator enforces. */
-const ownLabels = ({ metadata: { labels = {} } }: Pod) => Object.fromEntries(Object.entries(labels).filter(([key]) => !key.startsWith(`runtime.${GROUP}/`)));
-
-/** The API server adds them when a pod is bound. */
-const placeLabels = ({ metadata: { labels = {} } }: Pod) => Object.fromEntries([LABELS.region, LABELS.zone].flatMap((key) => (labels[key] === undefined ? [] : [[key, labels[key]]])));
 
 /** No policy has to say so. */
 function stopped(code: string, message: string): Judgement {

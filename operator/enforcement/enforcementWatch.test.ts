@@ -1,7 +1,9 @@
 // Which changes of a pod call for a look at it at once, rather than at the next round.
-import { expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { RUNTIME_LABELS } from '../../api/labels.js';
 import type { Pod } from '../../kube/kubeObject.js';
+import { anException, aPolicySet, aTrafficRule, NOON, someFacts } from '../../policy/testing/builders.js';
+import type { PolicySet } from '../../policy/types.js';
 import { EnforcementWatch, type WatchSources } from './enforcementWatch.js';
 import type { Judged } from './policyReport.js';
 import { RunningPods } from './runningPods.js';
@@ -9,11 +11,11 @@ import { RunningPods } from './runningPods.js';
 const pod = (metadata: object = {}, status: object = { phase: 'Running' }, spec: object = {}) =>
   ({ metadata: { name: 'a', namespace: 'payments', uid: 'a', labels: {}, ...metadata }, spec: { nodeName: 'eu-1', containers: [{ name: 'a', image: 'x' }], ...spec }, status }) as unknown as Pod;
 
-function stand(running = new RunningPods()) {
+function stand(running = new RunningPods(), more: object = {}) {
   const looked: string[] = [];
   const queue = { add: (key: string) => void looked.push(key), addAfter: (key: string) => void looked.push(key) };
   const queues = { enforcement: { queue }, networks: { queue: { add: () => undefined, addAfter: () => undefined } } };
-  return { looked, watch: new EnforcementWatch({ running, queues, report: () => undefined } as unknown as WatchSources) };
+  return { looked, watch: new EnforcementWatch({ running, queues, report: () => undefined, ...more } as unknown as WatchSources) };
 }
 
 it.each<[string, Pod, boolean]>([
@@ -39,4 +41,32 @@ it('the next pod of a ReplicaSet that is to be moved, when the one before goes',
   const { watch, looked } = stand(running);
   watch.pod({ type: 'updated', old: moved, object: pod({ labels: moved.metadata.labels, deletionTimestamp: 'now' }) });
   expect(looked).toEqual(['a', 'a', 'b']);
+});
+
+describe('what time ends', () => {
+  beforeEach(() => void vi.useFakeTimers({ now: NOON }));
+  afterEach(() => void vi.useRealTimers());
+
+  function started(set: PolicySet) {
+    const running = new RunningPods();
+    running.put(pod());
+    const { watch, looked } = stand(running, { client: { policySet: () => set }, admissions: { known: () => someFacts() }, now: () => Date.now() });
+    watch.start();
+    looked.length = 0;
+    return { watch, looked };
+  }
+
+  it('an exception, also when other policies change between its end and the timer', () => {
+    const { watch, looked } = started(aPolicySet({ exceptions: [anException('legacy', { scope: { namespaces: ['payments'] }, expiresAt: new Date(NOON + 1_000).toISOString() })] }));
+    vi.setSystemTime(NOON + 1_001);
+    watch.policies();
+    vi.advanceTimersByTime(60_000);
+    expect([looked, vi.getTimerCount()]).toEqual([['a'], 0]);
+  });
+
+  it('a rule’s time of day, each time that it ends or begins', () => {
+    const { looked } = started(aPolicySet({ rules: [aTrafficRule('by-day', { conditions: { timeWindow: { from: '08:00', to: '12:01' } } })] }));
+    const looksAfter = (ms: number) => (vi.advanceTimersByTime(ms), looked.length);
+    expect([59_999, 1, 86_400_000].map(looksAfter)).toEqual([0, 1, 3]);
+  });
 });

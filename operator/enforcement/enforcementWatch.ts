@@ -1,4 +1,4 @@
-// Follows every change to the running pods that it concerns: of a policy set, a pod, a namespace, a node, the end of an exception; and all of them once in a while, for what else time alone changes.
+// Follows every change to the running pods that it concerns: of a policy set, a pod, a namespace, a node, the end of an exception or of a rule's time of day; and all of them once in a while, for what else time alone changes.
 import { isDeepStrictEqual } from 'node:util';
 import { RUNTIME_LABELS } from '../../api/labels.js';
 import type { ChainClient } from '../../chain/client/types.js';
@@ -9,6 +9,7 @@ import type { WorkQueue } from '../runtime/workQueue.js';
 import type { AdmissionBook } from './admissionBook.js';
 import { concernedBy } from './affected.js';
 import { nextEnding } from './exceptionEnds.js';
+import { nextWindow } from './networkPolicies.js';
 import type { NodeRegions } from './nodeRegions.js';
 import type { RunningPods } from './runningPods.js';
 
@@ -50,12 +51,15 @@ function matters(old: Pod, pod: Pod): boolean {
 export class EnforcementWatch {
   #set: PolicySet | undefined;
   #ending: NodeJS.Timeout | undefined;
+  /** What ended until then has been followed; ms since the epoch. */
+  #followed = 0;
 
   constructor(private readonly sources: WatchSources) {}
 
   /** When the admissions are loaded, so that a full scan asks the ledger nothing pod by pod. */
   start(): void {
     this.#set = this.sources.client.policySet();
+    this.#followed = this.sources.now();
     this.everything();
     this.#awaitEnding();
   }
@@ -130,17 +134,25 @@ export class EnforcementWatch {
     this.#awaitEnding();
   }
 
-  /** What an exception let run is judged again in the moment in which it ends. */
+  /** What an exception or a time of day let run is judged again in the moment in which that ends. */
   #awaitEnding(): void {
     const { now } = this.sources;
     clearTimeout(this.#ending);
-    const next = nextEnding(this.#set?.exceptions ?? [], now());
-    if (!next) return;
+    const { exceptions = [], rules = [] } = this.#set ?? {};
+    const { at = Infinity, namespaces = [] } = nextEnding(exceptions, this.#followed) ?? {};
+    const window = nextWindow({ rules }, this.#followed) ?? Infinity;
+    if (Math.min(at, window) === Infinity) return;
     const ended = () => {
-      if (now() >= next.at) for (const namespace of next.namespaces) this.namespace(namespace);
+      if (now() >= window) {
+        this.#followed = now();
+        this.everything();
+      } else if (now() >= at) {
+        this.#followed = at;
+        for (const namespace of namespaces) this.namespace(namespace);
+      }
       this.#awaitEnding();
     };
-    this.#ending = setTimeout(ended, Math.min(next.at - now(), LONGEST_TIMER_MS)).unref();
+    this.#ending = setTimeout(ended, Math.max(0, Math.min(at - now(), window - now(), LONGEST_TIMER_MS))).unref();
   }
 
   #look({ metadata }: Pod): void {

@@ -1,7 +1,7 @@
 // What policy calls for of a pod that runs: another node cures what is about the place, ending its flows cures the rest.
 import { describe, expect, it } from 'vitest';
 import type { AdmissionFacts, PolicySet } from '../../policy/types.js';
-import { aNode, anAgreement, aPolicySet, aTrafficRule, euOnly, NOON, someFacts } from '../../policy/testing/builders.js';
+import { aNode, anAgreement, anException, aPolicy, aPolicySet, aRule, aTrafficRule, euOnly, NOON, someFacts } from '../../policy/testing/builders.js';
 import { concernedBy } from './affected.js';
 import { judge } from './judge.js';
 
@@ -28,6 +28,7 @@ describe('judge', () => {
     ['a policy that ends connections', withPolicy({ violationAction: 'terminate_connection' }), facts(), 'US', 'cut'],
     ['a policy of admission alone', withPolicy({ violationAction: 'reject_workload' }), facts({ data: { classification: 'Restricted', sourceRegion: 'EU' } }), 'US', 'migrate'],
     ['a policy that only audits', { ...withPolicy({ violationAction: 'audit' }), rules: [] }, facts({ data: { classification: 'Internal' } }), 'US', 'none'],
+    ['a pod whose data may run in no region', policySet({ rules: [aTrafficRule('nothing', { light: 'Red' })] }), facts(), 'EU', 'cut'],
     ['an agreement in force', policySet(), withAgreement, 'EU', 'none'],
     ['an ended agreement without a rule for it', ended(), withAgreement, 'EU', 'cut'],
     ['one that was deleted after its end', policySet({ agreements: [] }), withAgreement, 'EU', 'cut'],
@@ -74,6 +75,10 @@ describe('concernedBy', () => {
     expect(restricted({ ...data!, classification: 'Public' }, cluster)).toBe(false);
     expect(restricted({ ...data!, sourceRegion: 'US' }, cluster)).toBe(false);
   });
+  it('follows an agreement to everybody while a break-glass is there, for it may require a policy that this opened', () => {
+    const exceptions = [anException('fire', { targets: [], breakGlass: { cluster: 'eu-cluster' } })];
+    expect(concernedBy(policySet({ exceptions, agreements: [] }), policySet({ exceptions }))(data!, cluster)).toBe(true);
+  });
   it('follows agreements and clusters by name, and what it does not know to everybody', () => {
     expect(concernedBy(policySet(), ended())(withAgreement.data!, cluster)).toBe(true);
     expect(concernedBy(policySet(), ended())(data!, cluster)).toBe(false);
@@ -89,4 +94,18 @@ it('heeds no rules of strangers who have taken the name of a party’s agreement
   const remedyFor = (party: string) =>
     judge(set, { facts: { ...withAgreement, namespace: { name: 'payments', labels: { 'enc.metanode.io/party': party } } }, region: 'EU', time: NOON }).remedy;
   expect(['bank', 'clinic'].map(remedyFor)).toEqual(['report', 'cut']);
+});
+
+it('finds what cuts a pod off behind any number of violations that are only reported', () => {
+  const forbidding = (name: string, violationAction: 'reject_workload' | 'terminate_connection') => aPolicy(name, { violationAction, rules: [aRule({ requirement: { expression: 'false' } })] });
+  const policies = [...Array.from({ length: 40 }, (_, at) => forbidding(`a-${at}`, 'reject_workload')), forbidding('z', 'terminate_connection')];
+  const { remedy, because, verdict } = judge(policySet({ policies }), { facts: facts(), region: 'EU', time: NOON });
+  expect([remedy, because?.name, verdict.violations.length]).toEqual(['cut', 'z', 32]);
+});
+
+it('takes an agreement that has not begun for none that has expired', () => {
+  const { spec } = policySet().agreements[0]!;
+  const set = under({ spec: { ...spec, enforcementRules: [{ violation: 'agreement_expired', action: 'terminate' }] } });
+  const remedyAt = (time: number) => judge(set, { facts: withAgreement, region: 'EU', time }).remedy;
+  expect([Date.parse(spec.terms.validFrom) - 1, Date.parse(spec.terms.validUntil)].map(remedyAt)).toEqual(['cut', 'stop']);
 });

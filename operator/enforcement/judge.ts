@@ -1,8 +1,10 @@
 // What policy says of a pod that runs, where it runs, at this moment; and what that calls for (agreement 7.2; the plan: continuous evaluation). Pure.
 import { isDeepStrictEqual } from 'node:util';
 import { isOfParty } from '../../policy/court/checkAgreements.js';
-import { evaluate } from '../../policy/evaluate.js';
+import { evaluate, MAX_LISTED } from '../../policy/evaluate.js';
 import type { AdmissionFacts, NodeFacts, PolicySet, Verdict, Violation } from '../../policy/types.js';
+import { PLACES } from './networkPolicies.js';
+import { withLabels } from './podLabels.js';
 
 /** From nothing to the gravest: `report` shows it only, `migrate` places again, `cut` ends its connections, `stop` removes it. */
 export type Remedy = 'none' | 'report' | 'migrate' | 'cut' | 'stop';
@@ -31,10 +33,16 @@ export interface RunningPod {
   openedByGlass?: readonly string[];
 }
 
+/** Of one that is not in force. */
+function stateOf(agreement: PolicySet['agreements'][number] | undefined, time: number): string {
+  if (agreement?.state !== 'InForce') return (agreement?.state ?? 'terminated').toLowerCase();
+  return time < Date.parse(agreement.spec.terms.validFrom) ? 'not_in_force' : 'expired';
+}
+
 /** What an agreement's own rules call for when it is no longer in force; cutting its connections where they say nothing, or others have taken its name. */
-function agreementRemedy(set: PolicySet, { name }: Violation, facts: AdmissionFacts): Remedy {
+function agreementRemedy(set: PolicySet, { name }: Violation, { facts, time }: RunningPod): Remedy {
   const agreement = set.agreements.find((one) => one.name === name && isOfParty(one, facts));
-  const state = agreement?.state === 'InForce' ? 'expired' : (agreement?.state ?? 'terminated').toLowerCase();
+  const state = stateOf(agreement, time);
   const rules = agreement?.spec.enforcementRules ?? [];
   const rule = rules.find(({ violation }) => violation === `agreement_${state}`) ?? rules.find(({ violation }) => violation === 'agreement_not_in_force');
   if (rule?.action === 'notify') return 'report';
@@ -47,15 +55,15 @@ function actionOf({ policies }: PolicySet, { kind, name, action }: Violation): V
   return own === undefined || own === 'audit' ? action : own;
 }
 
-function remedyOf(set: PolicySet, violation: Violation, { facts, openedByGlass = [] }: RunningPod, movable: boolean): Remedy {
+function remedyOf(set: PolicySet, violation: Violation, running: RunningPod, movable: boolean): Remedy {
   if (violation.action === 'audit') return 'none';
   // 'exists': it has ended, and somebody deleted it since.
   const isAgreement = violation.kind === 'Agreement';
-  if (isAgreement && violation.rule !== 'scope') return agreementRemedy(set, violation, facts);
+  if (isAgreement && violation.rule !== 'scope') return agreementRemedy(set, violation, running);
   const action = actionOf(set, violation);
   if (action === 'terminate_connection') return 'cut';
   // Another node cures what no other place would refuse; what the data's own destinations violate, only ending the flow does.
-  if (action === 'migrate_workload' || violation.kind === 'TrafficRule' || isAgreement || openedByGlass.includes(violation.name)) return movable ? 'migrate' : 'cut';
+  if (action === 'migrate_workload' || violation.kind === 'TrafficRule' || isAgreement || running.openedByGlass?.includes(violation.name)) return movable ? 'migrate' : 'cut';
   return 'report';
 }
 
@@ -64,18 +72,27 @@ export function judge(set: PolicySet, running: RunningPod): Judgement {
   const { facts, labels } = running;
   const admitted = judgeAs(set, running);
   if (labels === undefined || isDeepStrictEqual(labels, facts.pod!.labels)) return admitted;
-  const now = judgeAs(set, { ...running, facts: { ...facts, pod: { ...facts.pod!, labels } } });
+  const now = judgeAs(set, { ...running, facts: withLabels(facts, labels) });
   return graver(now.remedy, admitted.remedy) === now.remedy ? now : admitted;
 }
 
+const pinned = (facts: AdmissionFacts, pinnedRegions: string[] | null): AdmissionFacts => ({ ...facts, pod: { ...facts.pod!, pinnedRegions } });
+
+/** Whether another pod like it would be admitted, and allowed in some region. */
+function isMovable(set: PolicySet, facts: AdmissionFacts): boolean {
+  const isAllowed = (asked: AdmissionFacts) => evaluate(set, asked).decision === 'allow';
+  return isAllowed(facts) && (facts.pod!.pinnedRegions ?? PLACES).some((region) => isAllowed(pinned(facts, [region])));
+}
+
+/** By all its violations, however many: enough that are only reported must not hide one that cuts it off. */
 function judgeAs(set: PolicySet, running: RunningPod): Judgement {
   const { facts, region, node, time } = running;
-  const pod = facts.pod!;
   const now = { ...facts, time };
-  const verdict = evaluate(set, { ...now, pod: { ...pod, pinnedRegions: region === undefined ? pod.pinnedRegions : [region] } }, node ? { node } : {});
+  const whole = evaluate(set, region === undefined ? now : pinned(now, [region]), { whole: true, ...(node ? { node } : {}) });
+  const verdict = { ...whole, violations: whole.violations.slice(0, MAX_LISTED) };
   if (verdict.decision === 'allow') return { verdict, remedy: 'none' };
-  const movable = evaluate(set, now).decision === 'allow';
-  const refusing = verdict.violations.filter(({ action }) => action !== 'audit');
+  const movable = isMovable(set, now);
+  const refusing = whole.violations.filter(({ action }) => action !== 'audit');
   return refusing.reduce<Judgement>(
     (gravest, violation) => {
       const remedy = remedyOf(set, violation, running, movable);

@@ -1,11 +1,11 @@
 // Makes NetworkPolicies of the traffic light: for each class and region of data in a namespace, which regions its pods may send to. Pure.
 import { LABELS, REGIONS, RUNTIME_LABELS } from '../../api/labels.js';
 import { recipientFault } from '../../api/noticeRecipient.js';
-import { evaluate } from '../../policy/evaluate.js';
+import { lightTowards } from '../../policy/evaluate.js';
 import { ENCRYPTION_LABEL } from '../../policy/question.js';
 import { endOf } from '../../policy/trafficLight/endOf.js';
 import { minutesOf } from '../../policy/trafficLight/flowConditions.js';
-import type { AdmissionFacts, Light, Obligation, PolicySet } from '../../policy/types.js';
+import type { AdmissionFacts, FlowDecision, Light, Obligation, PolicySet } from '../../policy/types.js';
 import type { KubeObject } from '../../kube/kubeObject.js';
 import { USUAL_DNS, type ClusterDns } from './clusterDns.js';
 import type { Notice } from '../notices/notice.js';
@@ -80,36 +80,49 @@ export interface Answer {
   tell: readonly Pick<Notice, 'to' | 'rule' | 'destinationRegion'>[];
 }
 
-/** Decided by the same engine that gives verdicts, and as dear: some 0.3 ms. */
+const SEVERITY: readonly Light[] = ['Green', 'Yellow', 'Red'];
+const worstOf = <T extends { light: Light }>(flows: readonly T[]): T => flows.reduce((a, b) => (SEVERITY.indexOf(b.light) > SEVERITY.indexOf(a.light) ? b : a));
+const hasExpression = ({ rules }: PolicySet): boolean => rules.some(({ spec }) => spec.conditions?.expression !== undefined);
+
+/** An expression may read where the pod says that it sends data: the flow must be permitted by what it says, and if it said so of this one. */
+function decided(set: PolicySet, facts: AdmissionFacts, region: string): FlowDecision {
+  const flow = lightTowards(set, facts, region);
+  if (!hasExpression(set)) return flow;
+  const declared = lightTowards(set, { ...facts, data: { ...facts.data!, destinationRegions: [region] } }, region);
+  const more = declared.obligations.filter(({ rule, type }) => !flow.obligations.some((known) => known.rule === rule && known.type === type));
+  return { ...worstOf([flow, declared]), obligations: [...flow.obligations, ...more] };
+}
+
+/** Decided by the same engine that gives verdicts. */
 export function answerTo(facts: AdmissionFacts, set: PolicySet, how: How): Answer {
   const ends: number[] = [];
   const tell: Answer['tell'][number][] = [];
-  const flowTo = (region: string) => evaluate(set, { ...facts, time: how.time, guards: [], data: { ...facts.data!, destinationRegions: [region] }, pod: { ...facts.pod!, pinnedRegions: null } }).flows[0];
+  const flowTo = (region: string) => decided(set, { ...facts, time: how.time }, region);
   const flows = PLACES.map((region): Flow => {
     const flow = flowTo(region);
-    if (!flow || flow.light === 'Red') return { light: 'Red', open: false, ports: null, why: flow?.reason ?? 'no decision' };
+    if (flow.light === 'Red') return { light: 'Red', open: false, ports: null, why: flow.reason };
     ends.push(...flow.obligations.filter(({ type }) => type === 'expire').map((obligation) => endOf(obligation, facts.time)));
     if (flow.light === 'Green') return { light: 'Green', open: true, ports: null, why: flow.reason };
     const answer = yellow(flow.obligations, facts.time, how);
     if (answer.open) tell.push(...flow.obligations.filter(isSendable).map(({ parameters, rule }) => ({ to: parameters.to!, rule, destinationRegion: region })));
     return answer;
   });
-  return { flows, anywhere: flows.every(({ light }) => light === 'Green') && flowTo('Global')?.light === 'Green', ends, tell };
+  return { flows, anywhere: flows.every(({ light }) => light === 'Green') && flowTo('Global').light === 'Green', ends, tell };
 }
 
 /** Keys of the labels that a pod's flows can depend on; undefined: any may, as an expression reads what it likes. */
-export function labelsAskedFor({ rules, exceptions = [] }: PolicySet): ReadonlySet<string> | undefined {
-  if (exceptions.length > 0 || rules.some(({ spec }) => spec.conditions?.expression !== undefined)) return undefined;
+export function labelsAskedFor(set: PolicySet): ReadonlySet<string> | undefined {
+  const { rules, exceptions = [] } = set;
+  if (exceptions.length > 0 || hasExpression(set)) return undefined;
   const selectors = rules.map(({ spec }) => spec.source.podSelector ?? {});
   // Whether a pod's flows are encrypted is told by its label.
   return new Set([ENCRYPTION_LABEL, ...selectors.flatMap(({ matchLabels = {}, matchExpressions = [] }) => [...Object.keys(matchLabels), ...matchExpressions.map(({ key }) => key)])]);
 }
 
-const SEVERITY: readonly Light[] = ['Green', 'Yellow', 'Red'];
 /** Of pods that one selector cannot tell apart, what the strictest of them is bound by. */
 function strictest(flows: readonly Flow[]): Flow {
   const closed = flows.find(({ open }) => !open);
-  const worst = flows.reduce((a, b) => (SEVERITY.indexOf(b.light) > SEVERITY.indexOf(a.light) ? b : a));
+  const worst = worstOf(flows);
   if (closed) return { ...closed, light: worst.light };
   const limited = flows.flatMap(({ ports }) => (ports === null ? [] : [ports]));
   return through(limited.length === 0 ? null : limited.reduce((a, b) => a.filter((port) => b.includes(port))), worst);

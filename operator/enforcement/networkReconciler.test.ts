@@ -262,7 +262,7 @@ it('opens no flow to pods that may not use it, though others of their class may'
   const facts = (labels: Record<string, string>) => someFacts({ time: NOON, data: { classification: 'Restricted' }, pod: { labels } });
   const admitted = { plain: facts({}), encrypted: facts({ 'enc.metanode.io/encryption-in-transit': 'required' }) };
   const { reconciler, running, policies } = start(set, admitted);
-  const add = (uid: string) => running.put({ metadata: { uid, name: uid, namespace: 'payments' }, spec: {} } as unknown as Pod);
+  const add = (uid: string) => running.put({ metadata: { uid, name: uid, namespace: 'payments', labels: admitted[uid as keyof typeof admitted].pod!.labels }, spec: {} } as unknown as Pod);
   const opensUs = async () => {
     await reconciler.reconcile('payments');
     return JSON.stringify(policies.get('payments/enc-flows-restricted-eu')!.spec).includes('"US"');
@@ -272,6 +272,38 @@ it('opens no flow to pods that may not use it, though others of their class may'
   running.remove('encrypted');
   for (const uid of ['plain', 'encrypted']) add(uid);
   expect(await opensUs()).toBe(false);
+});
+
+describe('labels that a pod was given later', () => {
+  const toUs = { destination: { regions: ['US' as const] }, source: { podSelector: { matchLabels: { pii: 'true' } } } };
+  const closing = aPolicySet({ rules: [aTrafficRule('abroad', { priority: 1 }), aTrafficRule('pii-stays', { ...toUs, priority: 2, light: 'Red' })] });
+  const opening = aPolicySet({ rules: [aTrafficRule('pii-leaves', toUs)] });
+  const PII = { pii: 'true' };
+
+  it.each<[string, typeof closing, Record<string, string>, Record<string, string>, boolean[]]>([
+    ['close a flow that a Red rule selects by them', closing, {}, PII, [true, false]],
+    ['close one that a Green rule selects no more', opening, PII, {}, [true, false]],
+    ['do not take it out of a Red rule', closing, PII, {}, [false, false]],
+    ['do not bring it under a Green rule', opening, {}, PII, [false, false]],
+    ['change nothing that no rule asks for', opening, PII, { ...PII, more: 'x' }, [true, true]],
+  ])('%s', async (_what, set, before, after, expected) => {
+    const { reconciler, running, policies } = start(set, { p: someFacts({ time: NOON, pod: { labels: before } }) });
+    const opensUs = async (labels: Record<string, string>) => {
+      running.put({ ...runs('p'), metadata: { ...runs('p').metadata, labels } });
+      await reconciler.reconcile('payments');
+      return JSON.stringify(policies.get('payments/enc-flows-restricted-eu')?.spec ?? 'US').includes('"US"');
+    };
+    expect([await opensUs(before), await opensUs(after)]).toEqual(expected);
+  });
+});
+
+it('tells pods apart by where they say that they send data, if an expression may read that', async () => {
+  const set = aPolicySet({ rules: [aTrafficRule('declared', { conditions: { expression: 'flow.destinationRegion in data.destinationRegions' } })] });
+  const declaring = (destinationRegions: string[]) => someFacts({ time: NOON, data: { destinationRegions }, pod: { labels: {} } });
+  const { reconciler, running, policies } = start(set, { exporter: declaring(['US']), silent: declaring([]) });
+  for (const uid of ['exporter', 'silent']) running.put(runs(uid));
+  await reconciler.reconcile('payments');
+  expect(JSON.stringify(policies.get('payments/enc-flows-restricted-eu')!.spec)).not.toContain('"US"');
 });
 
 it('keeps flows closed while it does not remember what runs, as after a start', async () => {

@@ -26,6 +26,7 @@ import type { AdmissionBook } from './admissionBook.js';
 import type { ClusterDns } from './clusterDns.js';
 import { NetworkPolicyPending, type NetworkGate, type Written } from './networkGate.js';
 import { answerTo, CUT_POLICY, cutPolicy, flowsPolicyName, labelsAskedFor, LIGHTS_ANNOTATION, nextEnd, nextWindow, NOTICES_ANNOTATION, wantedPolicies, type Answer, type Group, type How, type NetworkPolicy } from './networkPolicies.js';
+import { ownLabels, placeLabels, withLabels } from './podLabels.js';
 import type { RunningPods } from './runningPods.js';
 
 export interface NetworkSources {
@@ -66,15 +67,16 @@ function changeOf(code: Change['code'], policy: NetworkPolicy, trace: Pick<Trace
   };
 }
 
-/** Pods that ask the same are answered alike; `asked`: keys of the labels that matter. Without them an expression may read anything of the pod, and who made it. */
+/** Pods that ask the same are answered alike; `asked`: keys of the labels that matter. Without them an expression may read anything of the pod and its data, and who made it. */
 function questionOf({ data, pod, user }: AdmissionFacts, asked: ReadonlySet<string> | undefined): string {
-  const sender = asked ? [...asked].map((key) => pod!.labels[key] ?? null) : [pod, user];
+  const sender = asked ? [...asked].map((key) => pod!.labels[key] ?? null) : [pod, user, data!.destinationRegions];
   return JSON.stringify([data!.classification, data!.sourceRegion, data!.operationType, sender, data!.regulations, data!.agreements]);
 }
 
 /** Each pod's question is the same until the policies change, and a busy namespace asks for all of them every moment. */
 class QuestionBook {
   readonly #questions = new WeakMap<AdmissionFacts, string>();
+  readonly #relabelled = new WeakMap<Pod, AdmissionFacts[]>();
   readonly #asked: ReadonlySet<string> | undefined;
 
   constructor(readonly set: PolicySet) {
@@ -87,6 +89,16 @@ class QuestionBook {
     const question = questionOf(facts, this.#asked);
     this.#questions.set(facts, question);
     return question;
+  }
+
+  /** What it was admitted with, and that with the labels that it has if somebody changed them: no later label opens a flow, and one may close it. */
+  askedBy(pod: Pod, facts: AdmissionFacts): AdmissionFacts[] {
+    let later = this.#relabelled.get(pod);
+    if (!later) {
+      const labels = ownLabels(pod);
+      this.#relabelled.set(pod, (later = isDeepStrictEqual(labels, { ...facts.pod!.labels, ...placeLabels(pod) }) ? [] : [withLabels(facts, labels)]));
+    }
+    return [facts, ...later];
   }
 }
 
@@ -261,16 +273,18 @@ export class NetworkReconciler implements Reconciler {
     const book = this.#bookOf(set);
     const groups = new Map<string, Questions>();
     for (const pod of running.inNamespace(namespace)) {
-      const facts = admissions.known(pod.metadata.uid);
-      if (!facts?.data || !facts.pod) continue;
-      const { classification, sourceRegion } = facts.data;
+      const admitted = admissions.known(pod.metadata.uid);
+      if (!admitted?.data || !admitted.pod) continue;
+      const { classification, sourceRegion } = admitted.data;
       const key = `${classification}/${sourceRegion}`;
       const entry = groups.get(key) ?? { group: { classification, sourceRegion }, questions: new Map<string, Question>() };
-      const text = book.of(facts);
-      const question = entry.questions.get(text) ?? { first: facts, askers: [] };
-      if (facts.time < question.first.time) question.first = facts;
-      question.askers.push([pod, facts]);
-      entry.questions.set(text, question);
+      for (const facts of book.askedBy(pod, admitted)) {
+        const text = book.of(facts);
+        const question = entry.questions.get(text) ?? { first: facts, askers: [] };
+        if (facts.time < question.first.time) question.first = facts;
+        question.askers.push([pod, facts]);
+        entry.questions.set(text, question);
+      }
       groups.set(key, entry);
     }
     const asked = [...groups.values()];

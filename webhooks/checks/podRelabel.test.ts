@@ -14,8 +14,9 @@ const vetted = aRule({ name: 'vetted', match: { podSelector: { matchLabels: { ti
 const PAYMENTS = { tier: 'payments' };
 
 describe.each([['the pod', checkPod], ['its status', checkPodStatus]])('labels that are changed through %s', (_, check) => {
-  function relabel(from: Labels, to: Labels, { image = 'demo:1', violationAction = 'reject_workload' as 'reject_workload' | 'terminate_connection', byOperator = false, admitted = false } = {}) {
-    const context = testContext(new ScriptedChain(policySet({ policies: [aPolicy('registries', { violationAction, rules: [vetted] })] })));
+  function relabel(from: Labels, to: Labels, { image = 'demo:1', violationAction = 'reject_workload' as 'reject_workload' | 'terminate_connection', byOperator = false, admitted = false, broken = 0 } = {}) {
+    const others = Array.from({ length: broken }, (_unused, i) => aPolicy(`later-${i}`, { violationAction: 'reject_workload', rules: [aRule({ requirement: { expression: 'false' } })] }));
+    const context = testContext(new ScriptedChain(policySet({ policies: [...others, aPolicy('registries', { violationAction, rules: [vetted] })] })));
     if (admitted) context.client.records.set(stateKeys.admission('pod-uid'), { facts: someFacts({ pod: { images: [image] } }) });
     const pod = (labels: Labels) => testPod({ metadata: { uid: 'pod-uid', labels: { ...testPod().metadata!.labels, ...labels } }, spec: { containers: [{ name: 'main', image }] } });
     return check(testRequest({ operation: 'UPDATE', oldObject: pod(from), object: pod(to), ...(byOperator ? { user: context.operatorUser } : {}) }), context);
@@ -32,6 +33,10 @@ describe.each([['the pod', checkPod], ['its status', checkPodStatus]])('labels t
     const refusing = async (admitted: boolean) => (await relabel(orphan, { ...orphan, ...PAYMENTS }, { admitted }))!.guards.map(({ name }) => name);
     expect(await refusing(true)).toContain('registries');
     expect(await refusing(false)).toContain('UnknownWorkload');
+  });
+
+  it('are refused though the pod is against more rules already than a verdict lists', async () => {
+    expect((await relabel({}, PAYMENTS, { broken: 40 }))!.guards.map(({ name }) => name)).toContain('registries');
   });
 
   it('are refused where they are too many to be judged', async () => {

@@ -1,7 +1,7 @@
 // Rules that refuse are not enforced on what runs: a pod that they would refuse with its new labels, or keep off its node, must not get them later.
 import { isDeepStrictEqual } from 'node:util';
 import { compilePolicySet, type CompiledBisoRule } from '../../policy/compiledPolicySet.js';
-import { evaluate } from '../../policy/evaluate.js';
+import { evaluate, MAX_LISTED } from '../../policy/evaluate.js';
 import { MOST_LABELS } from '../../policy/expressionVariables.js';
 import { selects } from '../../policy/labelSelector.js';
 import type { PodLike } from '../../policy/pod/podLike.js';
@@ -35,9 +35,9 @@ async function admittedAs(request: AdmissionRequest, context: CheckContext): Pro
 function newRefusals(set: PolicySet, facts: AdmissionFacts, before: Labels, node: NodeFacts | undefined): Violation[] {
   const pod = node ? { ...facts.pod!, pinnedRegions: [node.region] } : facts.pod!;
   const refusals = (labels: Labels) =>
-    evaluate(set, { ...facts, pod: { ...pod, labels } }, node ? { node } : {}).violations.filter(({ kind, action }) => kind === 'BisoPolicy' && action === 'reject_workload');
+    evaluate(set, { ...facts, pod: { ...pod, labels } }, { whole: true, ...(node ? { node } : {}) }).violations.filter(({ kind, action }) => kind === 'BisoPolicy' && action === 'reject_workload');
   const known = refusals(before);
-  return refusals(pod.labels).filter(({ name, rule }) => !known.some((one) => one.name === name && one.rule === rule));
+  return refusals(pod.labels).filter(({ name, rule }) => !known.some((one) => one.name === name && one.rule === rule)).slice(0, MAX_LISTED);
 }
 
 /** A pod is placed by the labels that it was admitted with: until then, none may bring it under a rule about where it runs. */
