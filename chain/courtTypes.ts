@@ -130,5 +130,7 @@ export interface CaseRecord {
   held: number;
   /** How much of it came from stake, at most; since protocol version 2. */
   heldStake?: number;
+  /** Of the TPM that attested the node which is to be removed, when the case was opened; since protocol version 2. */
+  keyHash?: string;
   decisions: CourtDecision[];
 }

@@ -50,6 +50,7 @@ const operations: OperationTable = {
   ...courtOperations,
   ...levelOperations,
   ...endpointOperations,
+  // Last: it adds to the proposals' vote.
   ...instructionOperations,
 };
 

@@ -1,6 +1,7 @@
 // What an account whose key is lost has, and what it answers for, goes on under its new key.
 import { beforeEach, expect, it } from 'vitest';
 import type { CourtPayloads } from '../../courtTypes.js';
+import { ballotCommitment } from '../../courtBallot.js';
 import type { SlashRecord } from '../../economyTypes.js';
 import { ARBITRATORS, DAY, GovernedChain, governedGenesis } from '../testing/governedChain.js';
 import { BPI, keyOf } from '../testing/testGenesis.js';
@@ -40,7 +41,7 @@ it('stake on its way out', () => {
 it('a penalty, which the new key can appeal', () => {
   chain.run('node-operator', 'node.beat', { nodes: ['eu-1'] });
   for (let hour = 0; hour < 26; hour++) chain.pass(DAY / 24);
-  const [[key, text]] = [...chain.state.list('slash/')] as [[string, string]];
+  const [[key, text]] = [...chain.state.list('slash/')].filter(([, record]) => record.includes('"node/eu-1"')) as [[string, string]];
   const { account, id } = JSON.parse(text) as SlashRecord;
   expect(account).toBe(of('node-operator'));
   replace('node-operator');
@@ -59,4 +60,37 @@ it('a lawsuit: what it has pays the award, and it can appeal', () => {
   expect(chain.case(caseId)).toMatchObject({ respondent: of('fresh'), held: 800 * BPI });
   expect(chain.account('fresh').balance).toBeLessThanOrEqual(balance - 800 * BPI);
   expect(chain.run('fresh', 'case.appeal', { caseId, grounds: 'on' }).code).toBe('Appealed');
+});
+
+it('the conflicts that arbitrators have declared with it', () => {
+  chain.commit(ARBITRATORS.slice(0, 3).map((name) => chain.sign(name, 'arbitrator.register', { categories: ['Economic'], conflicts: [of('processor')] })));
+  const caseId = chain.run('bank', 'case.open', claim).transactionId;
+  replace('processor');
+  expect(chain.draw(caseId)).toEqual([]);
+});
+
+it('the namespaces that it pays for', () => {
+  chain.run('operator', 'tenant.assign', { namespace: 'payments', account: of('bank') });
+  chain.run('bank', 'tenant.agree', { namespace: 'payments', pays: true });
+  replace('bank');
+  const { balance } = chain.account('fresh');
+  chain.admit('pod');
+  expect([chain.place('pod').code, chain.account('fresh').balance < balance]).toEqual(['Placed', true]);
+  expect(chain.run('fresh', 'tenant.agree', { namespace: 'payments', pays: false }).code).toBe('Ended');
+});
+
+it('the bond of an arbitrator who sits, when the case is decided without whoever has the old key', () => {
+  const [lost, ...others] = ARBITRATORS.slice(0, 3) as [string, ...string[]];
+  chain.registerArbitrators([lost, ...others]);
+  const caseId = chain.run('bank', 'case.open', claim).transactionId;
+  chain.draw(caseId);
+  replace(lost);
+  const { balance } = chain.account('fresh');
+  chain.run('bank', 'account.transfer', { account: of(lost), amount: BPI });
+  const ballot = { upheld: false, award: 0, salt: '0'.repeat(64) };
+  const commit = (name: string) => chain.run(name, 'case.commit', { caseId, commitment: ballotCommitment(caseId, 1, of(name), ballot) }).code;
+  expect([lost, ...others].map(commit)).toEqual(['NotPermitted', 'Committed', 'Committed']);
+  chain.pass(3 * DAY);
+  for (const name of others) chain.run(name, 'case.reveal', { caseId, ballot });
+  expect([chain.record(`arbitrator/${of(lost)}`), chain.account('fresh').balance - balance]).toEqual([undefined, 90 * BPI]);
 });

@@ -9,19 +9,12 @@ import { allNodes } from '../nodes/nodeOperations.js';
 import type { BlockContext } from '../operation.js';
 import { passOnUnbonding } from '../staking/stakingOperations.js';
 import type { Overlay } from '../state.js';
+import { successorKey } from './heirOf.js';
 import { accountOf, move } from './money.js';
 
 interface Succession {
   from: string;
   to: string;
-}
-
-const successorKey = (account: string): string => `successor/${account}`;
-
-/** The key that has taken its place, also by way of others; itself if it was never replaced. */
-export function heirOf(state: Overlay, account: string): string {
-  const successor = state.read<Pick<Succession, 'to'>>(successorKey(account));
-  return successor ? heirOf(state, successor.to) : account;
 }
 
 export function takeOver(state: Overlay, block: BlockContext, { from, to }: Succession): void {

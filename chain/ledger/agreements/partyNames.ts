@@ -1,6 +1,6 @@
 // A party's name stands for one key, since protocol version 2. Namespaces and policies know parties by name: whoever could sign under another's could agree to anything for it (ADR 3).
 import type { AgreementSpec } from '../../../api/index.js';
-import { heirOf } from '../accounts/succession.js';
+import { heirOf } from '../accounts/heirOf.js';
 import { Refusal } from '../ledgerError.js';
 import type { BlockContext } from '../operation.js';
 import { currentMembers, specAt } from '../policySet/policySet.js';

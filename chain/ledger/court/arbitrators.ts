@@ -2,6 +2,7 @@
 import { sha256OfJson } from '../../../crypto/canonicalJson.js';
 import { formatAmount } from '../../../api/amounts.js';
 import type { ArbitratorRecord, CaseRecord } from '../../courtTypes.js';
+import { heirOf } from '../accounts/heirOf.js';
 import { accountOf, move } from '../accounts/money.js';
 import { Refusal } from '../ledgerError.js';
 import { accountObject, applied, type BlockContext, type Effect, type Operation, type OperationTable } from '../operation.js';
@@ -61,8 +62,17 @@ function resign({ body: { sender }, state }: Operation<'arbitrator.resign'>): Ef
 }
 
 export function giveBondBack(state: Overlay, { account, bond }: ArbitratorRecord): void {
-  move(state, 'escrow', { balance: account }, bond);
+  move(state, 'escrow', { balance: heirOf(state, account) }, bond);
   state.remove(ARBITRATORS + account);
+}
+
+/** Whoever has a key that was replaced speaks for nobody. */
+export const isReplaced = (state: Overlay, account: string): boolean => heirOf(state, account) !== account;
+
+/** Nobody could ask for its bond. */
+export function retireIfReplaced(state: Overlay, account: string): void {
+  const known = arbitratorOf(state, account);
+  if (known?.seats === 0 && isReplaced(state, account)) giveBondBack(state, known);
 }
 
 /** Tier 1: 3, tier 2: 5, tier 3: 7. */
@@ -88,8 +98,8 @@ export function drawPanel(state: Overlay, block: BlockContext, record: CaseRecor
  */
 function maySit(state: Overlay, block: BlockContext, { account, categories, conflicts, bond, height }: ArbitratorRecord, record: CaseRecord): boolean {
   const parties = [record.claimant, record.respondent];
-  if (!categories.includes(record.category) || bond < block.parameters.arbitratorBond) return false;
-  if (parties.includes(account) || conflicts.some((other) => parties.includes(other)) || record.sat.includes(account)) return false;
+  if (!categories.includes(record.category) || bond < block.parameters.arbitratorBond || isReplaced(state, account)) return false;
+  if (parties.includes(account) || conflicts.some((other) => parties.includes(heirOf(state, other))) || record.sat.includes(account)) return false;
   if ((height >= record.height && protocolAt(state, block.height) >= 2) || isOpenToAll(state, block, account)) return false;
   return !['ReverseSlash', 'AnnulProposal'].includes(record.remedy) || nodesBehind(state, block, account) === 0;
 }

@@ -9,7 +9,7 @@ import { protocolAt } from '../protocol/protocol.js';
 import { keepLiable } from '../staking/stakingOperations.js';
 import type { Overlay } from '../state.js';
 import { event, type SystemEvent } from '../systemEvent.js';
-import { drawPanel, panelSize, penaliseSilence, takeSeats } from './arbitrators.js';
+import { drawPanel, panelSize, penaliseSilence, retireIfReplaced, takeSeats } from './arbitrators.js';
 import { enforceForGood, enforceForNow, seizableBalance } from './enforcement.js';
 import { liabilityCap, NETWORK } from './liabilityCap.js';
 
@@ -42,13 +42,13 @@ export function newCase({ height, timestamp }: BlockContext, begun: NewCase): Ca
   return { ...begun, ...empty, state: 'Evidence', height, opened: timestamp, deadline: timestamp };
 }
 
-/** Into a state that ends at a deadline. Since version 2 the respondent's stake is there until then, where more of it may be awarded. */
+/** Into a state that ends at a deadline. Since version 2 the respondent's stake is there until then, however much is held: that can be spent on appeals. */
 export function enter(state: Overlay, block: BlockContext, record: CaseRecord, to: CaseState, deadline: number): CaseRecord {
   unschedule(state, { at: record.deadline }, CASE_DUE, record.id);
   const entered: CaseRecord = { ...record, state: to, deadline };
   writeCase(state, entered);
   schedule(state, { at: deadline }, CASE_DUE, record.id);
-  if (record.respondent !== NETWORK && record.held < record.amount && protocolAt(state, block.height) >= 2) keepLiable(state, record.respondent, { opened: record.opened, until: deadline });
+  if (record.respondent !== NETWORK && record.amount > 0 && protocolAt(state, block.height) >= 2) keepLiable(state, record.respondent, { opened: record.opened, until: deadline });
   return entered;
 }
 
@@ -109,6 +109,7 @@ export function countBallots(state: Overlay, block: BlockContext, record: CaseRe
     -1,
   );
   for (const { account, ballot } of record.panel) if (!ballot) penaliseSilence(state, account);
+  for (const { account } of record.panel) retireIfReplaced(state, account);
   if (ballots.length * 2 <= panelSize(record.tier)) {
     if (record.draws < MAX_DRAWS) return askForPanel(state, block, record);
     return decide(state, block, record, undecided(state, block, record, `${MAX_DRAWS} panels gave no majority of ballots`));
@@ -157,6 +158,12 @@ function withinCap(state: Overlay, block: BlockContext, record: CaseRecord, deci
   return { ...decision, award: cap, reason: `${decision.reason}; the award of ${formatAmount(decision.award)} is limited to ${formatAmount(cap)} (10.2)` };
 }
 
+/** Than the one before. A claimant that had won wanted a higher award. */
+function isBetterFor(account: string, { claimant, decisions }: CaseRecord): boolean {
+  const [{ decision, award }, before] = [decisions.at(-1)!, decisions.at(-2)];
+  return account === claimant && before?.decision === 'Upheld' ? award > before.award : decision !== (before?.decision ?? 'Dismissed');
+}
+
 /** The deposit of whoever lost pays the arbitrators who gave a ballot; where it left none, its balance does. What that lacks is since version 2 taken of the winner's deposit. */
 function settleDeposits(state: Overlay, block: BlockContext, record: CaseRecord): CaseRecord {
   const ballots = record.panel.filter(({ ballot }) => ballot !== null).map(({ account }) => account);
@@ -164,8 +171,7 @@ function settleDeposits(state: Overlay, block: BlockContext, record: CaseRecord)
   const isNew = protocolAt(state, block.height) >= 2;
   const [{ account, amount, stake = 0 } = { account: NETWORK, amount: 0 }] = record.deposits;
   // Whoever left one wanted another decision than the last, and has it back also when nobody heard the case. In version 1 it went by who was the claimant.
-  const isOther = decision !== (record.decisions.at(-2)?.decision ?? 'Dismissed');
-  const isBack = isNew ? isOther || ballots.length === 0 : (account === record.claimant) === (decision === 'Upheld');
+  const isBack = isNew ? isBetterFor(account, record) || ballots.length === 0 : (account === record.claimant) === (decision === 'Upheld');
   const collected = isBack && ballots.length > 0 ? collectFee(state, block, record, amount) : 0;
   const kept = !isBack ? amount : isNew && ballots.length > 0 ? amount - collected : 0;
   const toStake = Math.min(stake, amount - kept);

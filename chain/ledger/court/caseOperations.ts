@@ -1,7 +1,7 @@
 // Cases are opened with a deposit, heard by a drawn panel that commits to its ballots before it shows them, and appealed up to three times (agreement 9).
 import { formatAmount } from '../../../api/amounts.js';
 import type { AgreementSpec } from '../../../api/index.js';
-import type { AgreementRecord } from '../../types.js';
+import type { AgreementRecord, NodeRecord } from '../../types.js';
 import { stateKeys } from '../../types.js';
 import { ballotCommitment } from '../../courtBallot.js';
 import type { CaseRecord, PanelMember, Remedy } from '../../courtTypes.js';
@@ -16,7 +16,7 @@ import { accountBehind } from '../rewards/participants.js';
 import { appealSlash, slashOf } from '../slashing/slash.js';
 import { validatorsInForce } from '../staking/validatorsInForce.js';
 import type { Overlay } from '../state.js';
-import { arbitratorOperations } from './arbitrators.js';
+import { arbitratorOperations, isReplaced } from './arbitrators.js';
 import { caseObject, caseOf, countBallots, enter, LAST_TIER, newCase, startReveal, writeCase } from './caseLife.js';
 import { proposalIdOf, slashIdOf } from './enforcement.js';
 import { fileEvidence } from './evidence.js';
@@ -42,7 +42,7 @@ function open({ id, payload, body: { sender }, state, block }: Open): Effect {
   if (remedy === 'ReverseSlash') appealSlash(state, block, slashIdOf({ subject }), { caseId: id, appellant: sender });
   const claimed = remedy === 'ReverseSlash' ? slashOf(state, slashIdOf({ subject })).amount : amount;
   const opened = newCase(block, { id, category, claimant: sender, respondent, remedy, subject, amount: claimed, claim, tier: 1, deposits: [{ account: sender, amount: deposit }] });
-  const filed = payload.evidence.reduce((record, evidence) => ({ ...record, evidence: fileEvidence(state, block, record, evidence, sender) }), opened);
+  const filed = payload.evidence.reduce<CaseRecord>((record, evidence) => ({ ...record, evidence: fileEvidence(state, block, record, evidence, sender) }), { ...opened, ...tpmOf(state, block, payload) });
   const decided = decideSmallClaim(state, block, filed, payload.evidence);
   if (decided) {
     const { decision, award, reason } = decided.decisions.at(-1)!;
@@ -50,6 +50,12 @@ function open({ id, payload, body: { sender }, state, block }: Open): Effect {
   }
   const entered = enter(state, block, filed, 'Evidence', block.timestamp + block.parameters.evidenceMs);
   return applied('Opened', `case ${id} takes evidence until ${timeOf(entered.deadline)}; ${formatAmount(deposit)} are deposited`, { caseId: id, deadline: entered.deadline });
+}
+
+/** The node may be gone by the decision, or have another name. */
+function tpmOf(state: Overlay, { height }: BlockContext, { remedy, subject }: Open['payload']): Pick<CaseRecord, 'keyHash'> {
+  const keyHash = remedy === 'RemoveNode' && subject.startsWith('node/') && protocolAt(state, height) >= 2 ? state.read<NodeRecord>(subject)?.attested?.keyHash : undefined;
+  return keyHash === undefined ? {} : { keyHash };
 }
 
 /** What each remedy asks of a case. */
@@ -140,10 +146,10 @@ function reveal({ payload: { caseId, ballot }, body: { sender }, state, block }:
   });
 }
 
-/** With the network any validator does, but the one that the case is about; in version 1 also that one, where the ledger itself is the claimant. Since version 2, with one party to an agreement so do the others, but the claimant. */
-function losesToo(state: Overlay, block: BlockContext, { claimant, respondent, remedy, subject }: CaseRecord, { loser, sender }: { loser: string; sender: string }): boolean {
+/** With the network any validator does, but the one that the case is about; in version 1 also that one, where the ledger itself is the claimant. Since version 2, with one party to an agreement so do the others, but the claimant; and so does one that is awarded less than it claims. */
+function losesToo(state: Overlay, block: BlockContext, { claimant, respondent, remedy, subject, amount, decisions }: CaseRecord, { loser, sender }: { loser: string; sender: string }): boolean {
   const isNew = protocolAt(state, block.height) >= 2;
-  if (sender === claimant) return false;
+  if (sender === claimant) return isNew && remedy === 'Compensation' && decisions.at(-1)!.award < amount;
   if (loser === NETWORK) return !(isNew && sender === respondent) && validatorsInForce(state, block).some(({ ed25519PublicKey }) => ed25519PublicKey === sender);
   return isNew && remedy === 'TerminateAgreement' && loser === respondent && partiesOf(state, subject).some(({ publicKey }) => publicKey === sender);
 }
@@ -176,6 +182,7 @@ function mustBe(record: CaseRecord, state: CaseRecord['state'], { timestamp }: B
 function memberOf(state: Overlay, { id, panel }: CaseRecord, account: string): PanelMember {
   const member = panel.find((one) => one.account === account);
   if (!member) throw new Refusal('NotPermitted', `account ${accountOf(state, account).name} does not sit on the panel of case ${id}`);
+  if (isReplaced(state, account)) throw new Refusal('NotPermitted', `this key of arbitrator ${accountOf(state, account).name} was replaced; the panel of case ${id} goes on without it`);
   return member;
 }
 

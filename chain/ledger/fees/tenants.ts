@@ -1,5 +1,6 @@
 // Who pays for what runs in a namespace: its tenant, once the operator named its account and that account agreed; else who asks for the placement (agreement 4.2).
 import type { TenantRecord } from '../../economyTypes.js';
+import { heirOf } from '../accounts/heirOf.js';
 import { accountOf } from '../accounts/money.js';
 import { Refusal } from '../ledgerError.js';
 import { applied, type Effect, type Operation, type OperationTable } from '../operation.js';
@@ -10,7 +11,7 @@ const tenantKey = (namespace: string): string => `tenant/${namespace}`;
 /** `asker` = whose transaction asks for a placement in the namespace. */
 export function payerOf(state: Overlay, namespace: string, asker: string): string {
   const tenant = state.read<TenantRecord>(tenantKey(namespace));
-  return tenant?.agreed ? tenant.account : asker;
+  return tenant?.agreed ? heirOf(state, tenant.account) : asker;
 }
 
 /** Naming another account, or none, ends what the last one agreed to; leases that are open stay with who opened them. */
@@ -30,7 +31,7 @@ function assign({ payload: { namespace, account }, state, block }: Operation<'te
 function agree({ payload: { namespace, pays }, body: { sender }, state, block }: Operation<'tenant.agree'>): Effect {
   const known = state.read<TenantRecord>(tenantKey(namespace));
   const { name } = accountOf(state, sender);
-  if (known?.account !== sender) throw new Refusal('NotOwner', `account ${name} was not named as the tenant of namespace ${namespace}; the operator names it with tenant.assign`);
+  if (!known || heirOf(state, known.account) !== sender) throw new Refusal('NotOwner', `account ${name} was not named as the tenant of namespace ${namespace}; the operator names it with tenant.assign`);
   state.write(tenantKey(namespace), { ...known, agreed: pays, height: block.height } satisfies TenantRecord);
   return applied(pays ? 'Agreed' : 'Ended', `account ${name} ${pays ? 'pays' : 'pays no more'} for what is placed in namespace ${namespace}`);
 }

@@ -7,14 +7,14 @@ import type { BlockContext } from '../operation.js';
 import { protocolAt } from '../protocol/protocol.js';
 import type { Overlay } from '../state.js';
 import { withCause, withoutCause } from './causes.js';
-import { canUndoParameters, undoParameters } from './contents/parameterChange.js';
+import { canUndoParameters, changedLaterAt, undoParameters } from './contents/parameterChange.js';
 import { CLOSE_DUE, endProposal, EXECUTE_DUE, proposalOf, writeProposal } from './proposalLife.js';
 
-/** Open ones, and changes of parameters that took effect within the appeal window. Throws Refusal 'UnknownProposal', 'AlreadyEnded'. */
+/** Open ones, and changes of parameters that took effect within the appeal window or have yet to. Throws Refusal 'UnknownProposal', 'AlreadyEnded'. */
 export function mustBeAnnullable(state: Overlay, { timestamp, parameters }: BlockContext, id: string): void {
   const { state: stands, content, executesAt } = proposalOf(state, id);
   if (stands === 'Voting' || stands === 'Passed') return;
-  if (stands === 'Executed' && content.kind === 'EconomicParameter' && timestamp <= executesAt! + parameters.appealWindowMs) {
+  if (stands === 'Executed' && content.kind === 'EconomicParameter' && timestamp <= (changedLaterAt(state, id) ?? executesAt!) + parameters.appealWindowMs) {
     if (canUndoParameters(state, id)) return;
     throw new Refusal('AlreadyEnded', `proposal ${id} was carried out before protocol version 2, and what was before it is not on record: propose the way back`);
   }

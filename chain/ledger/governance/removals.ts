@@ -1,6 +1,7 @@
 // Nodes and validators that a vote or the court removed: nothing is placed there and they are not committed again, until that is taken back (agreement 5.2, 9.2).
 import { governanceKeys, type RemovalRecord } from '../../governanceTypes.js';
 import type { NodeRecord } from '../../types.js';
+import { heirOf } from '../accounts/heirOf.js';
 import { Refusal } from '../ledgerError.js';
 import type { BlockContext } from '../operation.js';
 import { protocolAt } from '../protocol/protocol.js';
@@ -11,18 +12,34 @@ export function isRemoved(state: Overlay, subject: string): boolean {
   return state.read(governanceKeys.removal(subject)) !== undefined;
 }
 
-/** Whatever was removed and not taken back: one question instead of one for each node. */
+/** Whatever was removed and not taken back, and nodes that have its TPM under another name: one question instead of one for each node. */
 export function removedSubjects(state: Overlay): ReadonlySet<string> {
-  return new Set(state.records<RemovalRecord>(governanceKeys.removal('')).map(({ subject }) => subject));
+  const removals = state.records<RemovalRecord>(governanceKeys.removal(''));
+  const tpms = new Set(removals.flatMap(({ keyHash }) => keyHash ?? []));
+  const renamed = tpms.size === 0 ? [] : state.records<NodeRecord>('node/').filter(({ attested }) => attested && tpms.has(attested.keyHash));
+  return new Set([...removals.map(({ subject }) => subject), ...renamed.map(({ name }) => `node/${name}`)]);
 }
 
-/** `by` = the proposal or case, `owner` = the account that answers for the subject. */
-export function recordRemoval(state: Overlay, { height }: BlockContext, subject: string, { by, owner }: { by: string; owner: string }): void {
+/** Of a node whose name another owner has taken meanwhile: its marks hold, and that one is left alone. */
+const formerOf = (subject: string): string => `former/${subject}`;
+
+interface Removal {
+  /** The proposal or case. */
+  by: string;
+  /** The account that answers for the subject. */
+  owner: string;
+  /** Of the TPM that it had when it was sued. */
+  keyHash?: string | undefined;
+}
+
+export function recordRemoval(state: Overlay, { height }: BlockContext, named: string, { by, owner, keyHash: sued }: Removal): void {
+  const isNode = named.startsWith('node/') && protocolAt(state, height) >= 2;
+  // A node's subject is the key of its record, which may be gone when another case wants the same.
+  const operator = isNode ? state.read<NodeRecord>(named)?.operator : undefined;
+  const subject = operator === undefined || operator === heirOf(state, owner) ? named : formerOf(named);
   const key = governanceKeys.removal(subject);
   const known = state.read<RemovalRecord>(key);
-  const isNode = subject.startsWith('node/') && protocolAt(state, height) >= 2;
-  // A node's subject is the key of its record, which may be gone when another case wants the same.
-  const keyHash = isNode ? (state.read<NodeRecord>(subject)?.attested?.keyHash ?? known?.keyHash) : undefined;
+  const keyHash = isNode ? (sued ?? state.read<NodeRecord>(subject)?.attested?.keyHash ?? known?.keyHash) : undefined;
   const marks = { ...(isNode ? { owner } : {}), ...(keyHash === undefined ? {} : { keyHash }) };
   state.write(key, { subject, by: withCause(known?.by, by), height, ...marks } satisfies RemovalRecord);
 }
@@ -37,7 +54,11 @@ export function renewRemovals(state: Overlay): void {
 }
 
 /** By one that wanted it, or altogether. */
-export function takeBackRemoval(state: Overlay, subject: string, by?: string): void {
+export function takeBackRemoval(state: Overlay, named: string, by?: string): void {
+  for (const subject of [named, formerOf(named)]) takeBack(state, subject, by);
+}
+
+function takeBack(state: Overlay, subject: string, by: string | undefined): void {
   const key = governanceKeys.removal(subject);
   const known = state.read<RemovalRecord>(key);
   if (!known) return;

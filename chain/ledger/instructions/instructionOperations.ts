@@ -2,16 +2,37 @@
 import { instructionId, instructionSubject, isSignedBySigner } from '../../client/instructions.js';
 import { instructionKey, type InstructionType, type SignedInstruction } from '../../instructionTypes.js';
 import { accountOf } from '../accounts/money.js';
+import { caseOf } from '../court/caseLife.js';
 import { courtOperations } from '../court/caseOperations.js';
 import { proposalOperations } from '../governance/proposalOperations.js';
 import { Refusal } from '../ledgerError.js';
 import type { Effect, Operation, OperationKind, OperationTable } from '../operation.js';
 import { protocolAt } from '../protocol/protocol.js';
+import type { Overlay } from '../state.js';
 import { LEDGER_ACTOR } from '../systemEvent.js';
 
 /** All of them are for anybody with an account. */
 const kinds = { ...proposalOperations, ...courtOperations };
 const kindOf = (type: InstructionType) => kinds[type] as unknown as OperationKind<InstructionType>;
+
+const lastSerial = (state: Overlay, key: string): number => state.read<{ serial: number }>(key)?.serial ?? 0;
+
+/** A serial is the time of signing. An appeal that was never carried, as when the party or another one had sent its own, is none against a later decision. */
+function mustBeOfThisTier(state: Overlay, instruction: SignedInstruction): void {
+  if (instruction.type !== 'case.appeal') return;
+  const { id, decisions } = caseOf(state, instruction.payload.caseId);
+  const last = decisions.length > 1 ? decisions.at(-1)! : undefined;
+  if (last && instruction.serial < last.time)
+    throw new Refusal('Stale', `serial ${instruction.serial}: this appeal was signed before tier ${last.tier} decided case ${id}, at ${last.time} ms since the epoch; sign anew to appeal against that`);
+}
+
+/** Since version 2 it ends what the validator has signed about the proposal until now, which anybody could carry afterwards. */
+function voteItself(operation: Operation<'proposal.vote'>): Effect {
+  const { payload, body, state, block } = operation;
+  const key = instructionKey(payload.proposal, body.sender);
+  if (protocolAt(state, block.height) >= 2) state.write(key, { serial: Math.max(lastSerial(state, key), block.timestamp) });
+  return kinds['proposal.vote'].execute(operation);
+}
 
 function carry({ payload: instruction, body, state, block }: Operation<'instruction.carry'>): Effect {
   const { chainId } = block.genesis;
@@ -22,8 +43,9 @@ function carry({ payload: instruction, body, state, block }: Operation<'instruct
     throw new Refusal('BadInstruction', `signature is not by ${signer} over this ${type} on chain "${chainId}"; sign it again (kubectl enc proposal | dispute)`);
   const { roles } = accountOf(state, signer);
   const key = instructionKey(instructionSubject(chainId, instruction), signer);
-  const last = state.read<{ serial: number }>(key)?.serial ?? 0;
+  const last = lastSerial(state, key);
   if (serial <= last) throw new Refusal('Stale', `serial ${serial}: instruction ${last} of account ${signer} about this was carried out; sign anew for another`);
+  if (isNew) mustBeOfThisTier(state, instruction);
   state.write(key, { serial });
   const id = instructionId(chainId, instruction);
   const effect = kindOf(type).execute({ id, body: { ...body, type, sender: signer, payload }, payload, roles, state, block });
@@ -31,7 +53,8 @@ function carry({ payload: instruction, body, state, block }: Operation<'instruct
   return isNew ? { ...effect, details: { ...(effect.details as object | undefined), signer } } : effect;
 }
 
-export const instructionOperations: OperationTable<'instruction.carry'> = {
+export const instructionOperations: OperationTable<'instruction.carry' | 'proposal.vote'> = {
+  'proposal.vote': { ...kinds['proposal.vote'], execute: voteItself },
   'instruction.carry': {
     roles: 'anybody',
     object: ({ type, payload, signer }: SignedInstruction, state) => kindOf(type).object(payload, state, signer),

@@ -106,3 +106,34 @@ describe('a case', () => {
     expect(carry(appeal)).toMatchObject({ code: 'Stale' });
   });
 });
+
+describe.each([[1, 'Voted', 'Appealed'], [2, 'Stale', 'Stale']])('by version %i, what was signed and never carried', (protocol, voted, appealed) => {
+  beforeEach(() => {
+    chain = new GovernedChain(governedGenesis({ protocol }));
+  });
+
+  it(`is ${voted} after the validator has voted otherwise itself; what it signs later counts`, () => {
+    carry(proposal());
+    const id = idOf(proposal());
+    const yes = () => sign('proposal.vote', { proposal: id, approve: true }, VALIDATOR_KEYS[0]!, chain.header.timestamp + 1);
+    const earlier = yes();
+    chain.vote(id, [0], false);
+    expect(carry(earlier, 'visitor').code).toBe(voted);
+    carry(yes());
+    expect(Object.values(chain.proposal(id).votes)).toEqual([true]);
+  });
+
+  it(`is ${appealed} as an appeal against a later decision`, () => {
+    chain.registerArbitrators();
+    const caseId = chain.run('bank', 'case.open', { category: 'Economic', respondent: keyOf('processor').publicKey, remedy: 'Compensation', subject: '', amount: BPI, claim: 'a test', evidence: [] }).transactionId;
+    const dismissed = (ballots: number) => (chain.draw(caseId), chain.judge(caseId, Array<null>(ballots).fill(null)));
+    const appeal = () => sign('case.appeal', { caseId, grounds: 'on' }, keyOf('bank'), chain.header.timestamp + 1);
+    dismissed(3);
+    const earlier = appeal();
+    chain.run('bank', 'case.appeal', { caseId, grounds: 'on' });
+    dismissed(5);
+    expect(carry(earlier, 'processor').code).toBe(appealed);
+    carry(appeal());
+    expect(chain.case(caseId).tier).toBe(3);
+  });
+});

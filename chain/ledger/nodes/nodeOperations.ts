@@ -8,6 +8,7 @@ import { mustBeIdentified } from '../identity/identity.js';
 import { Refusal } from '../ledgerError.js';
 import { applied, clusterObject, type BlockContext, type Effect, type Operation, type OperationTable } from '../operation.js';
 import { protocolAt } from '../protocol/protocol.js';
+import { forfeitHour, nodeParticipant } from '../rewards/participants.js';
 import { isValidatorAccount } from '../staking/validatorsInForce.js';
 import type { Overlay } from '../state.js';
 import { attestationOf, attestationOperations } from './attestation.js';
@@ -156,7 +157,7 @@ function report(operation: Operation<'node.report'>): Effect {
   return applied('Reported', `node ${name} is ${ready ? 'ready' : 'not ready'}${overruled}`);
 }
 
-function remove({ payload: { name }, body: { sender }, roles, state }: Operation<'node.remove'>): Effect {
+function remove({ payload: { name }, body: { sender }, roles, state, block }: Operation<'node.remove'>): Effect {
   const node = state.read<NodeRecord>(stateKeys.node(name));
   if (!node) return applied('Absent', `node ${name} is not on the ledger`);
   if (!roles.includes('operator')) mustOwn(node, sender);
@@ -164,6 +165,7 @@ function remove({ payload: { name }, body: { sender }, roles, state }: Operation
     throw new Refusal('InUse', `node ${name} still has ${node.allocated.pods} pods placed on it; report them Failed or Released first`);
   state.remove(stateKeys.node(name));
   forgetBeats(state, name);
+  if (protocolAt(state, block.height) >= 2) forfeitHour(state, nodeParticipant(name));
   return applied('Removed', `node ${name} is removed`);
 }
 

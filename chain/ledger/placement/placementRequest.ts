@@ -7,7 +7,7 @@ import { applied, type BlockContext, type Effect, type Operation } from '../oper
 import { mustNotBeHalted } from '../governance/contents/emergency.js';
 import { protocolAt } from '../protocol/protocol.js';
 import type { Overlay } from '../state.js';
-import { terminationOf } from '../termination/termination.js';
+import { terminationOf } from '../termination/terminationRecord.js';
 import { choose, chooseWithout, type Choice } from './choose.js';
 import { decide, podOf } from './decide.js';
 import { forgetNomination, nominate } from './nominated.js';

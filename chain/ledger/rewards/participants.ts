@@ -55,6 +55,12 @@ export function hear(state: Overlay, block: BlockContext, participant: string, a
   return true;
 }
 
+/** Of a node that leaves: stake is reckoned for the nodes that are there when an hour ends, so several could take turns on one. */
+export function forfeitHour(state: Overlay, participant: string): void {
+  const meter = meterOf(state, participant);
+  if (meter && meter.beats > 0) writeMeter(state, { ...meter, beats: 0 });
+}
+
 export function writeMeter(state: Overlay, meter: MeterRecord): void {
   state.write(METERS + meter.participant, meter);
 }

@@ -1,10 +1,12 @@
 // Rewards go by heartbeats and certificates: nobody is heard for another, or credited without a quorum's seals, twice, or late.
 import { beforeEach, describe, expect, it } from 'vitest';
-import { testCertificate } from '../../../receipts/testing/testValidators.js';
+import { testCertificate, testValidators } from '../../../receipts/testing/testValidators.js';
 import type { BlockHeader } from '../../../receipts/types.js';
-import { GovernedChain, VALIDATOR_KEYS } from '../testing/governedChain.js';
+import type { HourRecord, SlashRecord } from '../../economyTypes.js';
+import { GovernedChain, governedGenesis, VALIDATOR_KEYS } from '../testing/governedChain.js';
+import { nodeCommit } from '../testing/samplePayloads.js';
 import { keyOf, validators } from '../testing/testGenesis.js';
-import { nodeParticipant, validatorParticipant } from './participants.js';
+import { HOUR_MS, hourOf, nodeParticipant, validatorParticipant } from './participants.js';
 import { MAX_CERTIFICATE_AGE } from './rewardOperations.js';
 
 let chain: GovernedChain;
@@ -49,4 +51,31 @@ describe('participation.report', () => {
     while (chain.header.height < header.height + MAX_CERTIFICATE_AGE - 1) chain.pass(1);
     expect([report(header), report(header)]).toEqual(['Credited', 'StaleEvidence']);
   });
+});
+
+it.each([[1, 0], [2, 4]])('by version %i, %i of four validators that never gave a sign of life are penalised after a day', (protocol, count) => {
+  chain = new GovernedChain(governedGenesis({ protocol }));
+  for (let hour = 0; hour < 25; hour++) chain.pass(HOUR_MS);
+  const offences = [...chain.state.list('slash/')].map(([, text]) => (JSON.parse(text) as SlashRecord).offence);
+  expect(offences).toEqual(Array<string>(count).fill('serviceUnavailability'));
+});
+
+it.each([[1, true], [2, false]])('by version %i, nodes that take turns on one stake are paid: %s', (protocol, isPaid) => {
+  chain = new GovernedChain(governedGenesis({ protocol }));
+  const nodes = ['a', 'b', 'c'].map((name) => nodeCommit(name));
+  const begins = hourOf(chain.header.timestamp) + HOUR_MS;
+  const turn = (node: (typeof nodes)[number]) =>
+    [chain.sign('owner-a', 'node.commit', node), chain.sign('owner-a', 'node.heartbeat', { participant: nodeParticipant(node.name) }), chain.sign('owner-a', 'node.remove', { name: node.name })];
+  for (const minute of [0, 1]) chain.commit(nodes.flatMap(turn), begins + minute * 60_000);
+  const { balance } = chain.account('owner-a');
+  chain.commit([], begins + HOUR_MS);
+  expect(chain.account('owner-a').balance > balance).toBe(isPaid);
+});
+
+it.each([[1, 2, 2], [2, 2, 1], [2, 3, 3]])('by version %i, of seven validators a height that ends in round %i counts as %i that failed', (protocol, round, failed) => {
+  const seven = testValidators(7);
+  chain = new GovernedChain(governedGenesis({ protocol, validatorSet: seven.set }));
+  const { header } = chain;
+  expect(chain.run('operator', 'participation.report', { certificates: [{ header, certificate: testCertificate(seven, header, [2, 3, 4, 5, 6], round) }] }).code).toBe('Credited');
+  expect(chain.record<HourRecord>('rewards/hour')!.failedRounds).toBe(failed);
 });

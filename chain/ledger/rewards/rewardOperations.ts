@@ -1,10 +1,12 @@
 // What rewards are measured from: signed heartbeats in blocks, and certificates of who signed them; nothing is claimed (agreement 4.1).
 import { signersOf, verifySeals, type Sealed } from '../../../receipts/certificates.js';
+import { faulty } from '../../../receipts/quorum.js';
 import { caseObject } from '../court/caseLife.js';
 import { watchFinality } from '../court/serviceLevels.js';
 import { schedule } from '../due/due.js';
 import { Refusal } from '../ledgerError.js';
 import { applied, type BlockContext, type Effect, type Operation, type OperationTable } from '../operation.js';
+import { protocolAt } from '../protocol/protocol.js';
 import { validatorSetAt } from '../staking/validatorsInForce.js';
 import type { Overlay } from '../state.js';
 import { event, type SystemEvent } from '../systemEvent.js';
@@ -65,7 +67,7 @@ function credit(state: Overlay, block: BlockContext, { set, header, certificate 
   const { height } = certificate;
   const known = state.read<CreditRecord>(creditKey(height));
   if (!known) {
-    countHeight(state, certificate.round);
+    countHeight(state, failedRounds(state, block, { set, certificate }));
     const slow = state.read<SlowHeight>(slowKey(height));
     if (slow && slow.ms >= block.parameters.finalityMs && header && certificate.round > 0) holdFinality(state, block, slow, { set, header, certificate });
   }
@@ -94,7 +96,11 @@ export function judgeFinality(state: Overlay, block: BlockContext, id: string): 
   return found === undefined ? undefined : event('case.open', caseObject({ id: found }), 'Upheld', `height ${id} took ${slow.ms} ms, and who was to propose it first did not sign it`);
 }
 
-/** Rounds before the one that finished a height have failed (agreement 11.1). */
+/** Those before the one that finished a height (agreement 11.1). Since version 2 up to f count as one: f validators that follow one another could end a large cluster by being down. */
+function failedRounds(state: Overlay, { height }: BlockContext, { set, certificate: { round } }: Sealed): number {
+  return protocolAt(state, height) >= 2 && round <= faulty(set.validators.length) ? Math.min(round, 1) : round;
+}
+
 function countHeight(state: Overlay, failed: number): void {
   const hour = currentHour(state)!;
   writeHour(state, { ...hour, certified: hour.certified + 1, failedRounds: hour.failedRounds + failed });

@@ -14,7 +14,7 @@ import type { Overlay } from '../state.js';
 import { event, type SystemEvent } from '../systemEvent.js';
 import { watchCluster } from '../termination/watchCluster.js';
 import { assess, type Assessment } from './assess.js';
-import { accountBehind, HOUR_MS, METERS, writeMeter } from './participants.js';
+import { accountBehind, HOUR_MS, meterOf, METERS, openMeter, validatorParticipant, writeMeter } from './participants.js';
 
 /** In this order: what the cluster has taken in comes before what it began with. */
 const PAYING_POOLS: readonly Pool[] = ['scheduling', 'mesh', 'storage', 'consensus', 'receipts', 'rewards'];
@@ -37,11 +37,21 @@ export function settleHour(state: Overlay, block: BlockContext, hour: HourRecord
     if (gone && left === 0) state.remove(METERS + meter.participant);
     else writeMeter(state, { ...meter, owed: left });
   }
+  if (protocolAt(state, block.height) >= 2) meterSilentValidators(state, block);
   const active = assessments.filter((one) => one.active).length;
   watchCluster(state, block, hour, active);
   const of = new Date(hour.hour).toISOString();
   const told = event('rewards.settle', { kind: 'Hour', name: of }, 'Settled', `${formatAmount(paid)} are paid to ${active} active nodes and validators for the hour of ${of}`, { paid });
   return meters.length === 0 ? [] : [told, ...penalties.map(toldPenalty)];
+}
+
+/** From the next hour on. Version 1 began with a validator's first sign of life: one that gave none was never penalised, and no vote could remove it. */
+function meterSilentValidators(state: Overlay, block: BlockContext): void {
+  for (const { ed25519PublicKey } of validatorsInForce(state, block)) {
+    const participant = validatorParticipant(ed25519PublicKey);
+    const account = meterOf(state, participant) ? undefined : accountBehind(state, block, participant);
+    if (account !== undefined) writeMeter(state, openMeter(state, block, participant, account));
+  }
 }
 
 /** Of the certified ones: a faulty proposer can keep its blocks from one validator, which then cannot sign them. Version 1 held that against it. */

@@ -5,8 +5,10 @@ import { accountOf, move } from '../accounts/money.js';
 import { schedule, unschedule } from '../due/due.js';
 import { Refusal } from '../ledgerError.js';
 import { accountObject, applied, type BlockContext, type Effect, type Operation, type OperationTable } from '../operation.js';
+import { protocolAt } from '../protocol/protocol.js';
 import type { Overlay } from '../state.js';
 import { event, type SystemEvent } from '../systemEvent.js';
+import { terminationOf } from '../termination/terminationRecord.js';
 import { nodesBehind, stakeNeeded, unbondingKey, unbondingOf } from './liability.js';
 
 /** At once, for each account; bounds what a penalty has to look at. */
@@ -18,10 +20,7 @@ function unbond({ id, payload: { amount }, body: { sender }, state, block }: Ope
   mustKeepEnough(state, block, { sender, name: account.name, left: account.stake - amount });
   if (unbondingOf(state, sender).length >= MAX_UNBONDING)
     throw new Refusal('LimitReached', `account ${account.name} has ${MAX_UNBONDING} amounts on their way out; wait until the first is released`);
-  const releaseAt = block.timestamp + Math.max(block.parameters.unbondingMs, block.parameters.appealWindowMs);
-  move(state, { stake: sender }, 'escrow', amount);
-  state.write(unbondingKey(sender, id), { id, account: sender, amount, releaseAt } satisfies UnbondingRecord);
-  schedule(state, { at: releaseAt }, UNBONDING_DUE, `${sender}.${id}`);
+  const releaseAt = beginUnbonding(state, block, { id, account: sender, amount });
   return applied(
     'Unbonding',
     `${formatAmount(amount)} of account ${account.name} are released at ${new Date(releaseAt).toISOString()}; liable until then`,
@@ -32,8 +31,18 @@ function unbond({ id, payload: { amount }, body: { sender }, state, block }: Ope
   );
 }
 
-/** The stake that is left must carry every node that is left (agreement 4.1). */
+/** Returns when it is released, ms since the epoch. */
+export function beginUnbonding(state: Overlay, { timestamp, parameters }: BlockContext, { id, account, amount }: Pick<UnbondingRecord, 'id' | 'account' | 'amount'>): number {
+  const releaseAt = timestamp + Math.max(parameters.unbondingMs, parameters.appealWindowMs);
+  move(state, { stake: account }, 'escrow', amount);
+  state.write(unbondingKey(account, id), { id, account, amount, releaseAt } satisfies UnbondingRecord);
+  schedule(state, { at: releaseAt }, UNBONDING_DUE, `${account}.${id}`);
+  return releaseAt;
+}
+
+/** The stake that is left must carry every node that is left (agreement 4.1); since version 2 not after the cluster's end, when a court may still give some back. */
 function mustKeepEnough(state: Overlay, block: BlockContext, { sender, name, left }: { sender: string; name: string; left: number }): void {
+  if (terminationOf(state)?.state === 'Terminated' && protocolAt(state, block.height) >= 2) return;
   const nodes = nodesBehind(state, block, sender);
   const needed = stakeNeeded(state, block, sender, nodes);
   if (left >= needed || left < 0) return;

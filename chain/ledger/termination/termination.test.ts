@@ -7,7 +7,8 @@ import { METERS } from '../rewards/participants.js';
 import { slash } from '../slashing/slash.js';
 import { EconomyWorld, OWNERS, VALIDATORS } from '../testing/economyWorld.js';
 import { BPI, keyOf } from '../testing/testGenesis.js';
-import { terminate, terminationOf } from './termination.js';
+import { terminate } from './termination.js';
+import { terminationOf } from './terminationRecord.js';
 import { watchCluster } from './watchCluster.js';
 
 const HOUR = 3_600_000;

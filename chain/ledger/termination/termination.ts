@@ -1,26 +1,24 @@
 // The end of a cluster: notice, then stakes back to their owners and the pools to those who contributed, a bounded number at a time (agreement 11.1, 11.2).
+import type { CaseRecord } from '../../courtTypes.js';
 import type { MeterRecord, TerminationRecord } from '../../economyTypes.js';
 import { stateKeys, type AccountRecord, type SupplyRecord } from '../../types.js';
 import { move, poolOf, shares, type Pool } from '../accounts/money.js';
-import { schedule } from '../due/due.js';
+import { awaited, schedule } from '../due/due.js';
 import type { BlockContext } from '../operation.js';
 import { currentMembers } from '../policySet/policySet.js';
 import { protocolAt } from '../protocol/protocol.js';
 import { METERS } from '../rewards/participants.js';
 import { honestStakes } from '../slashing/honestStakes.js';
+import { beginUnbonding } from '../staking/stakingOperations.js';
 import type { Overlay } from '../state.js';
 import { event, type SystemEvent } from '../systemEvent.js';
+import { TERMINATION_KEY, terminationOf } from './terminationRecord.js';
 
 export const TERMINATION_DUE = 'termination';
-const KEY = 'termination/state';
 const ACCOUNTS = 'account/';
 /** Accounts looked at in one block, or a 256th of all where that is more. */
 const BATCH = 500;
 const PARTS = 256;
-
-export function terminationOf(state: Overlay): TerminationRecord | undefined {
-  return state.read<TerminationRecord>(KEY);
-}
 
 /** At once when it is involuntary; a voluntary end has its notice first. The first cause stands. */
 export function terminate(state: Overlay, block: BlockContext, why: Pick<TerminationRecord, 'cause' | 'reason' | 'successor'>): TerminationRecord {
@@ -30,7 +28,7 @@ export function terminate(state: Overlay, block: BlockContext, why: Pick<Termina
   const { timestamp, height, parameters } = block;
   const at = cause === 'voluntary' ? timestamp + parameters.terminationNoticeMs : timestamp;
   const record: TerminationRecord = { ...why, state: 'Notice', at, height, cursor: 0 };
-  state.write(KEY, record);
+  state.write(TERMINATION_KEY, record);
   schedule(state, { at }, TERMINATION_DUE, String(at));
   return record;
 }
@@ -40,8 +38,8 @@ export function continueTermination(state: Overlay, block: BlockContext, id: str
   const record = terminationOf(state)!;
   if (record.cursor === null || String(record.at) !== id) return undefined;
   if (record.state === 'Notice') distributePools(state, block);
-  const cursor = returnStakes(state, record.cursor);
-  state.write(KEY, { ...record, state: 'Terminated', cursor } satisfies TerminationRecord);
+  const cursor = returnStakes(state, block, record.cursor);
+  state.write(TERMINATION_KEY, { ...record, state: 'Terminated', cursor } satisfies TerminationRecord);
   if (cursor !== null) schedule(state, { at: block.timestamp }, TERMINATION_DUE, id);
   if (record.state !== 'Notice') return undefined;
   const { successor } = record;
@@ -76,7 +74,7 @@ function contributionsOf(state: Overlay, block: BlockContext): { account: string
 }
 
 /** "Returned to node operators after penalty deductions": what is in escrow for a penalty stays there until that is decided. */
-function returnStakes(state: Overlay, from: number): number | null {
+function returnStakes(state: Overlay, block: BlockContext, from: number): number | null {
   let looked = 0;
   let part = from;
   const found: [account: string, stake: number][] = [];
@@ -87,6 +85,16 @@ function returnStakes(state: Overlay, from: number): number | null {
       if (stake > 0) found.push([key.slice(ACCOUNTS.length), stake]);
     }
   }
-  for (const [account, stake] of found) move(state, { stake: account }, { balance: account }, stake);
+  const sued = suedAccounts(state, block);
+  for (const [account, amount] of found) {
+    if (sued.has(account)) beginUnbonding(state, block, { id: account, account, amount });
+    else move(state, { stake: account }, { balance: account }, amount);
+  }
   return part < PARTS ? part : null;
+}
+
+/** For money, in a case that is open. Since version 2 their stake leaves as any does that is unbonded, and answers until then. */
+function suedAccounts(state: Overlay, { height }: BlockContext): ReadonlySet<string> {
+  const cases = protocolAt(state, height) < 2 ? [] : awaited(state, 'case').map((id) => state.read<CaseRecord>(`case/${id}`)!);
+  return new Set(cases.filter(({ amount }) => amount > 0).map(({ respondent }) => respondent));
 }

@@ -16,6 +16,8 @@ export const PARAMETERS_DUE = 'parameters';
 const pendingKey = (id: string) => `parameters-due/${id}`;
 /** → what they were before a proposal changed them, for the court. */
 const beforeKey = (id: string) => `parameters-before/${id}`;
+/** → {time} at which those were changed that waited for their height, ms since the epoch. */
+const lateKey = (id: string) => `parameters-changed/${id}`;
 
 function check(state: Overlay, block: BlockContext, { changes }: Content): void {
   const names = Object.keys(changes) as ParameterName[];
@@ -58,6 +60,7 @@ export function changeDueParameters(state: Overlay, block: BlockContext, id: str
   state.remove(pendingKey(id));
   const fault = combinationFault({ ...agreedParameters(state, block.genesis), ...changes });
   if (fault === undefined) change(state, block, changes, id);
+  if (fault === undefined && protocolAt(state, block.height) >= 2) state.write(lateKey(id), { time: block.timestamp });
   const outcome = fault === undefined ? 'are in force from the next block on' : `were not changed: ${fault}`;
   return event('parameters.change', { kind: 'Proposal', name: id }, fault === undefined ? 'Changed' : 'Unchanged', `parameters ${Object.keys(changes).join(', ')} ${outcome}`, { changes });
 }
@@ -69,6 +72,9 @@ function change(state: Overlay, block: BlockContext, changes: Partial<Parameters
   if (protocolAt(state, block.height) >= 2) state.write(beforeKey(id), Object.fromEntries(names.map((name) => [name, agreed[name]])));
   changeParameters(state, changes);
 }
+
+/** When they took effect if that was after the proposal was carried out, ms since the epoch; Infinity while they wait for their height. */
+export const changedLaterAt = (state: Overlay, id: string): number | undefined => (state.get(pendingKey(id)) === undefined ? state.read<{ time: number }>(lateKey(id))?.time : Infinity);
 
 /** Whether it has yet to come, or what was before is on record: before version 2 it was not. */
 export const canUndoParameters = (state: Overlay, id: string): boolean => [pendingKey(id), beforeKey(id)].some((key) => state.get(key) !== undefined);

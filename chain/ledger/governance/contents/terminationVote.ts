@@ -3,7 +3,8 @@ import type { ProposalContent } from '../../../governanceTypes.js';
 import { Refusal } from '../../ledgerError.js';
 import type { BlockContext } from '../../operation.js';
 import type { Overlay } from '../../state.js';
-import { terminate, terminationOf } from '../../termination/termination.js';
+import { terminate } from '../../termination/termination.js';
+import { terminationOf } from '../../termination/terminationRecord.js';
 
 function check(state: Overlay, block: BlockContext, { cause, successor }: ProposalContent<'Termination'>): void {
   if (successor?.chainId === block.genesis.chainId) throw new Refusal('InvalidProposal', `content.successor.chainId: ${successor.chainId} is the cluster that ends; name another chain`);

@@ -1,0 +1,113 @@
+// What a party does while a case is open, to escape its outcome or to keep the other from its right; by the rules of version 2.
+import { beforeEach, describe, expect, it } from 'vitest';
+import { canonicalJson } from '../../../crypto/canonicalJson.js';
+import type { CourtPayloads } from '../../courtTypes.js';
+import { stateKeys, type NodeRecord } from '../../types.js';
+import { removedSubjects } from '../governance/removals.js';
+import { Overlay } from '../state.js';
+import { DAY, GovernedChain, governedGenesis } from '../testing/governedChain.js';
+import { nodeCommit } from '../testing/samplePayloads.js';
+import { BPI, keyOf } from '../testing/testGenesis.js';
+
+let chain: GovernedChain;
+function begin(protocol = 2): void {
+  chain = new GovernedChain(governedGenesis({ protocol }));
+  chain.registerArbitrators();
+}
+beforeEach(() => begin());
+
+const of = (name: string) => keyOf(name).publicKey;
+const open = (changes: Partial<CourtPayloads['case.open']>) =>
+  chain.run('bank', 'case.open', { category: 'Economic', respondent: of('owner-a'), remedy: 'Compensation', subject: '', amount: 120 * BPI, claim: 'a test', evidence: [], ...changes });
+/** By all of the panel; null dismisses. */
+const hear = (caseId: string, award: number | null) => chain.judge(caseId, chain.draw(caseId).map(() => award));
+const appeal = (caseId: string, by: string) => chain.run(by, 'case.appeal', { caseId, grounds: 'on' }).code;
+const close = (caseId: string) => chain.pass(chain.case(caseId).deadline - chain.header.timestamp);
+const giveAway = (name: string) => chain.run(name, 'account.transfer', { account: of('owner-b'), amount: chain.account(name).balance - 9_000 });
+
+it('stake on its way out pays an award that its owner has spent on appeals', () => {
+  chain.run('owner-a', 'stake.unbond', { amount: 1_000 * BPI });
+  const { balance } = chain.account('bank');
+  const caseId = open({}).transactionId;
+  hear(caseId, 120 * BPI);
+  chain.pass(12 * DAY);
+  giveAway('owner-a');
+  for (const _tier of [2, 3]) {
+    expect(appeal(caseId, 'owner-a')).toBe('Appealed');
+    hear(caseId, 120 * BPI);
+  }
+  // But fees.
+  expect(chain.account('bank').balance - balance).toBeGreaterThan(119 * BPI);
+});
+
+describe('a claimant that is awarded less than it claims', () => {
+  it.each([[1, 0, 'NotPermitted'], [2, 0, 'Appealed'], [2, 120, 'NotPermitted']])('by version %i, with %i BPI of 120, is %s', (protocol, award, code) => {
+    begin(protocol);
+    const caseId = open({}).transactionId;
+    hear(caseId, award * BPI);
+    expect(appeal(caseId, 'bank')).toBe(code);
+  });
+
+  it.each([[60, true], [50, false], [null, false]])('has its deposit back if the next tier makes %s BPI of 50: %s', (award, isBack) => {
+    const caseId = open({}).transactionId;
+    hear(caseId, 50 * BPI);
+    appeal(caseId, 'bank');
+    const { balance } = chain.account('bank');
+    hear(caseId, award && award * BPI);
+    expect(chain.account('bank').balance - balance).toBe(isBack ? 40 * BPI : 0);
+  });
+});
+
+describe('a node that is renamed while it is sued', () => {
+  const keyHash = 'ab'.repeat(32);
+  function commit(owner: string, name: string, hasTpm: boolean): string {
+    const { code } = chain.run(owner, 'node.commit', nodeCommit(`${owner}-${name}`, { name }));
+    if (hasTpm) chain.state.apply([[stateKeys.node(name), canonicalJson({ ...chain.record<NodeRecord>(stateKeys.node(name)), attested: { keyHash } })]]);
+    return code;
+  }
+  const removedNodes = () => [...removedSubjects(new Overlay(chain.state))].filter((subject) => subject.startsWith('node/'));
+
+  it('is known by its TPM, who has taken its name is left alone, and an appeal takes all of that back', () => {
+    commit('owner-a', 'bad', true);
+    const caseId = open({ category: 'Security', remedy: 'RemoveNode', subject: 'node/bad', amount: 0 }).transactionId;
+    chain.run('owner-a', 'node.remove', { name: 'bad' });
+    expect([commit('owner-a', 'renamed', true), commit('owner-b', 'bad', false)]).toEqual(['Committed', 'Committed']);
+    hear(caseId, 0);
+    expect([removedNodes(), commit('owner-a', 'third', false)]).toEqual([['node/renamed'], 'Removed']);
+    appeal(caseId, 'owner-a');
+    hear(caseId, null);
+    expect([removedNodes(), commit('owner-a', 'third', false)]).toEqual([[], 'Committed']);
+  });
+});
+
+it('the end of the cluster releases no stake that an open case can award', () => {
+  const caseId = open({ respondent: of('node-operator'), amount: 2_000 * BPI }).transactionId;
+  chain.vote(chain.propose({ kind: 'Termination', cause: 'legalProhibition' }).transactionId, [0, 1, 2, 3]);
+  chain.pass(1_000);
+  expect([chain.record<{ state: string }>('termination/state')?.state, chain.account('owner-a').stake]).toEqual(['Terminated', 0]);
+  giveAway('node-operator');
+  hear(caseId, 2_000 * BPI);
+  const { balance } = chain.account('bank');
+  close(caseId);
+  chain.pass(DAY);
+  expect(chain.account('bank').balance - balance).toBe(2_000 * BPI);
+  expect(chain.account('node-operator').balance).toBeGreaterThan(2_999 * BPI);
+});
+
+it('stake that comes back after the end of the cluster can be withdrawn', () => {
+  chain.vote(chain.propose({ kind: 'Termination', cause: 'legalProhibition' }).transactionId, [0, 1, 2, 3]);
+  chain.pass(1_000);
+  chain.run('bank', 'stake.bond', { account: of('node-operator'), name: 'node-operator', amount: 50 * BPI });
+  expect(chain.run('node-operator', 'stake.unbond', { amount: 50 * BPI }).code).toBe('Unbonding');
+});
+
+it('a change of parameters that waits for a late height can be disputed until then, and for 14 days after', () => {
+  const height = chain.header.height + 20;
+  const id = chain.propose({ kind: 'EconomicParameter', changes: { receiptFee: 2 }, height }).transactionId;
+  chain.vote(id, [0, 1, 2]);
+  const disputed = (ms: number) => (chain.pass(ms), open({ category: 'Governance', respondent: '', remedy: 'AnnulProposal', subject: `proposal/${id}`, amount: 0 }).code);
+  for (const days of [7, 3]) chain.pass(days * DAY);
+  expect([chain.proposal(id).state, disputed(15 * DAY)]).toEqual(['Executed', 'Opened']);
+  while (chain.header.height < height) chain.pass(1_000);
+  expect([disputed(13 * DAY), disputed(DAY)]).toEqual(['Opened', 'AlreadyEnded']);
+});

@@ -1,0 +1,9 @@
+// Whether the cluster is ending, or has ended (agreement 11).
+import type { TerminationRecord } from '../../economyTypes.js';
+import type { Overlay } from '../state.js';
+
+export const TERMINATION_KEY = 'termination/state';
+
+export function terminationOf(state: Overlay): TerminationRecord | undefined {
+  return state.read<TerminationRecord>(TERMINATION_KEY);
+}
