@@ -84,6 +84,12 @@ it('is refused without the files that it links to, as Flux packs it', async () =
   }
 });
 
+it.each([[true, ['view', 'edit']], [false, []]])('with rbac.aggregate=%s, adds to Kubernetes’ roles %j', async (aggregate, roles) => {
+  const { stdout } = await template(chart, '--set', `rbac.aggregate=${aggregate}`);
+  expect(stdout).toContain('name: mainnet-edit');
+  expect([...stdout.matchAll(/aggregate-to-(\w+): 'true'/g)].map(([, role]) => role)).toEqual(roles);
+});
+
 it('says what --reuse-values leaves out', async () => {
   expect((await template(chart, '--set', 'resolver=null')).stderr).toContain('--reset-then-reuse-values');
 });

@@ -211,6 +211,10 @@ crds:
   # true: they, and all resources of these kinds, stay when the chart is uninstalled. false: they go, with all those resources.
   keep: true
 
+rbac:
+  # Kubernetes' roles view, edit and admin cover Workloads and PolicyReports. false: bind the ClusterRoles mainnet-view and mainnet-edit yourself.
+  aggregate: true
+
 networkPolicies:
   # Nothing but the links that are named goes in or out. They need a CNI that enforces them; Cilium needs policyCIDRMatchMode: nodes to let the API server through.
   enabled: true

@@ -213,6 +213,17 @@ function killInTurn(victims: Victim[], pauseMs: number): () => Promise<number> {
 const validators = (): Victim[] => stack.layout.endpoints.map((url, index) => ({ url, pid: () => validatorPids(stack.layout)[index] }));
 const program = (name: string, port: number): Victim => ({ url: `http://127.0.0.1:${port}`, pid: () => programPid(stack.layout, name) });
 
+it.each([
+  ['view', ['get workloads', 'list policyreports']],
+  ['edit', ['get workloads', 'list policyreports', 'create workloads', 'patch workloads --subresource=scale']],
+  ['admin', ['get workloads', 'list policyreports', 'create workloads', 'patch workloads --subresource=scale']],
+])('whoever has Kubernetes’ role %s in a namespace may %j there, and change no status, report or policy', (role, allowed) => withStory(stack, async ({ kubectl, namespace }) => {
+  await must(kubectl, ['create', 'rolebinding', role, '-n', namespace, `--clusterrole=${role}`, `--user=a-${role}`]);
+  const asked = ['get workloads', 'list policyreports', 'create workloads', 'patch workloads --subresource=scale', 'patch workloads --subresource=status', 'patch policyreports', 'create bisopolicies'];
+  const may = (what: string) => kubectl(['auth', 'can-i', ...what.split(' '), '-n', namespace, `--as=a-${role}`]).then(({ code }) => (code === 0 ? [what] : []));
+  await expect.poll(async () => (await Promise.all(asked.map(may))).flat(), { timeout: 30_000 }).toEqual(allowed);
+}));
+
 describe('the story goes on while', () => {
   it.each([
     ['validators are killed, one at a time', 5_000, validators],
