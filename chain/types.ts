@@ -357,7 +357,7 @@ export interface SchedulingDecision {
   time: number;
   state: 'Scheduled' | 'Running' | 'Completed' | 'Failed';
   explanation: { message: string; nodes: NodeExplanation[] };
-  /** BisoPolicies that a break-glass opened for it, where it needed one; since protocol version 2. */
+  /** BisoPolicies that would have refused it but for a break-glass; since protocol version 2. */
   openedByGlass?: string[];
   /** Uid of the pod of higher priority that it gives way to. */
   preemptedBy?: string;

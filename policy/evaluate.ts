@@ -58,6 +58,8 @@ export interface Circumstances {
   bounds?: Bounds | undefined;
   /** It lists every violation, for whoever acts on the gravest or looks for one. Such a verdict is not for the ledger. */
   whole?: true;
+  /** As if no break-glass were there. */
+  unbroken?: true;
 }
 
 function questionOf(policies: CompiledPolicySet, facts: AdmissionFacts, { node, ends, bounds }: Circumstances, excepting: Excepting): { question: Question; court: LegalFinding } {
@@ -131,15 +133,16 @@ function withExceptions(verdict: Verdict, excepting: Excepting, without: () => V
 }
 
 /** The traffic light alone, for a flow of a pod's data to this region, whether or not the pod says that it sends any there. `facts` have data. */
-export function lightTowards(set: PolicySet, facts: AdmissionFacts, destination: string): FlowDecision {
+export function lightTowards(set: PolicySet, facts: AdmissionFacts, destination: string): FlowFinding {
   const policies = compilePolicySet(set);
-  return decideFlow(questionOf(policies, facts, {}, exceptingFor(policies, facts)).question, destination).flow;
+  return decideFlow(questionOf(policies, facts, {}, exceptingFor(policies, facts)).question, destination);
 }
 
 export function evaluate(set: PolicySet, facts: AdmissionFacts, circumstances: Circumstances = {}): Verdict {
   if (facts.data === null || facts.cluster === null) return verdictOf(set, facts, NOTHING_ASKED, circumstances);
   const policies = compilePolicySet(set);
   const judge = (excepting: Excepting) => verdictOf(set, facts, evaluateData(policies, facts, circumstances, excepting), circumstances);
-  const excepting = exceptingFor(policies, facts);
+  const { clusters, agreements, exceptions } = policies;
+  const excepting = exceptingFor({ clusters, agreements, exceptions: circumstances.unbroken ? exceptions.filter(({ spec }) => !spec.breakGlass) : exceptions }, facts);
   return withExceptions(judge(excepting), excepting, () => judge(NO_EXCEPTIONS));
 }

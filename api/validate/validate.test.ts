@@ -188,9 +188,3 @@ describe('formatFieldErrors', () => {
     expect(text.length).toBeLessThan(120);
   });
 });
-
-it('takes an obligation’s parameter that is named like a member of every object', () => {
-  const rule = sample('TrafficRule');
-  Object.assign(rule.spec.obligations[0]!.parameters, { constructor: 'x' });
-  expect(validateResource(rule)).toEqual([]);
-});

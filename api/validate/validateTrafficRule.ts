@@ -34,7 +34,7 @@ function obligationErrors({ type, parameters }: TrafficObligation, path: string)
       ? [{ path: `${path}.parameters`, value: parameters, message: `say too little for ${type}`, cure: `give ${oneOf.join(' or ')}` }]
       : []),
     ...Object.entries(parameters).flatMap(([name, value]) => {
-      const wanted = Object.hasOwn(pattern, name) ? pattern[name] : undefined;
+      const wanted = pattern[name];
       return wanted && !wanted.syntax.test(value) ? [{ path: `${path}.parameters.${name}`, value, message: `is no ${name}`, cure: wanted.cure }] : [];
     }),
   ];

@@ -90,14 +90,15 @@ it('a pod that did not need it is reported like any other when that policy becom
   expect(await remedies('fitting', ENDS)).toEqual(['report', 'report']);
 });
 
-it('one that needed it may stay once that policy allows it, and a later policy only reports it', async () => {
+it('one that needed it may stay once that policy allows it, and one that it had met only reports it', async () => {
   const { run, admit, place, remedies } = await stand();
+  run('operator', 'policy.put', demand('met', 'pod.cpuMillis <= 500'));
   run('operator', 'policy.put', demand('small', 'pod.cpuMillis <= 100'));
   run('operator', 'exception.put', glass);
   admit('large', 250);
   place('large');
   run('operator', 'policy.put', { ...demand('small', 'pod.cpuMillis <= 500'), generation: 2 });
   expect(await remedies('large', ENDS)).toEqual(['none', 'none']);
-  run('operator', 'policy.put', demand('later', 'pod.cpuMillis <= 50'));
+  run('operator', 'policy.put', { ...demand('met', 'pod.cpuMillis <= 50'), generation: 2 });
   expect(await remedies('large', ENDS)).toEqual(['report', 'report']);
 });

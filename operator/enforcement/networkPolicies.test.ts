@@ -126,6 +126,7 @@ it.each<[string, Partial<TrafficRuleSpec>, Parameters<typeof someFacts>[0], stri
   ['permits declared flows, and none is', { conditions: { expression: 'flow.destinationRegion in data.destinationRegions' } }, {}, ['EU']],
   ['permits declared flows', { conditions: { expression: 'flow.destinationRegion in data.destinationRegions' } }, { data: { destinationRegions: ['US'] } }, ['EU', 'US']],
   ['permits all unless one to APAC is declared', { conditions: { expression: '!("APAC" in data.destinationRegions)' } }, {}, ['EU', 'US']],
+  ['takes a destination for granted', { light: 'Red', conditions: { expression: 'data.destinationRegions[0] == "US"' } }, { data: { classification: 'Internal' } }, ['APAC', 'EU']],
   ['forbids pods in the US to send on', { light: 'Red', destination: { regions: ['APAC'] }, conditions: { expression: '"US" in pod.pinnedRegions' } }, { data: { classification: 'Internal' }, pod: { pinnedRegions: ['US'] } }, ['EU', 'US']],
 ])('an expression reads the pod as it is: one that %s', (_what, rule, pod, open) => {
   const answers = [answerTo(someFacts(pod), aPolicySet({ rules: [aTrafficRule('rule', rule)] }), { time: TIME, elsewhere: new Set() })];

@@ -3,6 +3,7 @@ import { LABELS, REGIONS, RUNTIME_LABELS } from '../../api/labels.js';
 import { recipientFault } from '../../api/noticeRecipient.js';
 import { lightTowards } from '../../policy/evaluate.js';
 import { ENCRYPTION_LABEL } from '../../policy/question.js';
+import { strictestOf } from '../../policy/trafficLight/decideFlow.js';
 import { endOf } from '../../policy/trafficLight/endOf.js';
 import { minutesOf } from '../../policy/trafficLight/flowConditions.js';
 import type { AdmissionFacts, FlowDecision, Light, Obligation, PolicySet } from '../../policy/types.js';
@@ -80,17 +81,15 @@ export interface Answer {
   tell: readonly Pick<Notice, 'to' | 'rule' | 'destinationRegion'>[];
 }
 
-const SEVERITY: readonly Light[] = ['Green', 'Yellow', 'Red'];
-const worstOf = <T extends { light: Light }>(flows: readonly T[]): T => flows.reduce((a, b) => (SEVERITY.indexOf(b.light) > SEVERITY.indexOf(a.light) ? b : a));
 const hasExpression = ({ rules }: PolicySet): boolean => rules.some(({ spec }) => spec.conditions?.expression !== undefined);
 
 /** An expression may read where the pod says that it sends data: the flow must be permitted by what it says, and if it said so of this one. */
 function decided(set: PolicySet, facts: AdmissionFacts, region: string): FlowDecision {
-  const flow = lightTowards(set, facts, region);
-  if (!hasExpression(set)) return flow;
+  const found = lightTowards(set, facts, region);
+  if (!hasExpression(set)) return found.flow;
   const declared = lightTowards(set, { ...facts, data: { ...facts.data!, destinationRegions: [region] } }, region);
-  const more = declared.obligations.filter(({ rule, type }) => !flow.obligations.some((known) => known.rule === rule && known.type === type));
-  return { ...worstOf([flow, declared]), obligations: [...flow.obligations, ...more] };
+  // It may take for granted that a flow has a destination, as at admission.
+  return (found.outcome === 'error' ? declared : strictestOf([found, declared])).flow;
 }
 
 /** Decided by the same engine that gives verdicts. */
@@ -119,10 +118,11 @@ export function labelsAskedFor(set: PolicySet): ReadonlySet<string> | undefined 
   return new Set([ENCRYPTION_LABEL, ...selectors.flatMap(({ matchLabels = {}, matchExpressions = [] }) => [...Object.keys(matchLabels), ...matchExpressions.map(({ key }) => key)])]);
 }
 
+const SEVERITY: readonly Light[] = ['Green', 'Yellow', 'Red'];
 /** Of pods that one selector cannot tell apart, what the strictest of them is bound by. */
 function strictest(flows: readonly Flow[]): Flow {
   const closed = flows.find(({ open }) => !open);
-  const worst = worstOf(flows);
+  const worst = flows.reduce((a, b) => (SEVERITY.indexOf(b.light) > SEVERITY.indexOf(a.light) ? b : a));
   if (closed) return { ...closed, light: worst.light };
   const limited = flows.flatMap(({ ports }) => (ports === null ? [] : [ports]));
   return through(limited.length === 0 ? null : limited.reduce((a, b) => a.filter((port) => b.includes(port))), worst);

@@ -1,7 +1,7 @@
 // A cut that was made for a pod stays while the watch has not told of the pod's label yet, and goes when none came.
 import { isDeepStrictEqual } from 'node:util';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { RUNTIME_LABELS } from '../../api/labels.js';
+import { LABELS, RUNTIME_LABELS } from '../../api/labels.js';
 import { aPolicySet, aTrafficRule, NOON, someFacts } from '../../policy/testing/builders.js';
 import type { AdmissionFacts } from '../../policy/types.js';
 import { KubeError } from '../../kube/kubeError.js';
@@ -278,6 +278,7 @@ describe('labels that a pod was given later', () => {
   const toUs = { destination: { regions: ['US' as const] }, source: { podSelector: { matchLabels: { pii: 'true' } } } };
   const closing = aPolicySet({ rules: [aTrafficRule('abroad', { priority: 1 }), aTrafficRule('pii-stays', { ...toUs, priority: 2, light: 'Red' })] });
   const opening = aPolicySet({ rules: [aTrafficRule('pii-leaves', toUs)] });
+  const selecting = (key: string, operator: 'Exists' | 'DoesNotExist') => aPolicySet({ rules: [aTrafficRule('some-leave', { ...toUs, source: { podSelector: { matchExpressions: [{ key, operator }] } } })] });
   const PII = { pii: 'true' };
 
   it.each<[string, typeof closing, Record<string, string>, Record<string, string>, boolean[]]>([
@@ -285,6 +286,8 @@ describe('labels that a pod was given later', () => {
     ['close one that a Green rule selects no more', opening, PII, {}, [true, false]],
     ['do not take it out of a Red rule', closing, PII, {}, [false, false]],
     ['do not bring it under a Green rule', opening, {}, PII, [false, false]],
+    ['are not those that the operator takes from a pod that it moves', selecting('pod-template-hash', 'Exists'), { 'pod-template-hash': 'h' }, { [RUNTIME_LABELS.moving]: 'rs' }, [true, true]],
+    ['are not those of its binding', selecting(LABELS.zone, 'DoesNotExist'), {}, { [LABELS.zone]: 'a', more: 'x' }, [true, true]],
     ['change nothing that no rule asks for', opening, PII, { ...PII, more: 'x' }, [true, true]],
   ])('%s', async (_what, set, before, after, expected) => {
     const { reconciler, running, policies } = start(set, { p: someFacts({ time: NOON, pod: { labels: before } }) });

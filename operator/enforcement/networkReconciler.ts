@@ -26,7 +26,7 @@ import type { AdmissionBook } from './admissionBook.js';
 import type { ClusterDns } from './clusterDns.js';
 import { NetworkPolicyPending, type NetworkGate, type Written } from './networkGate.js';
 import { answerTo, CUT_POLICY, cutPolicy, flowsPolicyName, labelsAskedFor, LIGHTS_ANNOTATION, nextEnd, nextWindow, NOTICES_ANNOTATION, wantedPolicies, type Answer, type Group, type How, type NetworkPolicy } from './networkPolicies.js';
-import { ownLabels, placeLabels, withLabels } from './podLabels.js';
+import { relabelled, withLabels } from './podLabels.js';
 import type { RunningPods } from './runningPods.js';
 
 export interface NetworkSources {
@@ -95,8 +95,8 @@ class QuestionBook {
   askedBy(pod: Pod, facts: AdmissionFacts): AdmissionFacts[] {
     let later = this.#relabelled.get(pod);
     if (!later) {
-      const labels = ownLabels(pod);
-      this.#relabelled.set(pod, (later = isDeepStrictEqual(labels, { ...facts.pod!.labels, ...placeLabels(pod) }) ? [] : [withLabels(facts, labels)]));
+      const labels = relabelled(pod, facts.pod!.labels);
+      this.#relabelled.set(pod, (later = isDeepStrictEqual(labels, facts.pod!.labels) ? [] : [withLabels(facts, labels)]));
     }
     return [facts, ...later];
   }

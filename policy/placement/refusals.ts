@@ -1,6 +1,6 @@
 // What the policies say of a pod on each node: asked once for a region and all pods that are alike, or for each node where a rule asks for more than its region.
 import { compilePolicySet } from '../compiledPolicySet.js';
-import { evaluate } from '../evaluate.js';
+import { evaluate, type Circumstances } from '../evaluate.js';
 import { isCurrent } from '../exceptions.js';
 import type { AdmissionFacts, LedgerNode, PolicySet, Verdict } from '../types.js';
 
@@ -28,17 +28,16 @@ function likeness({ operation, time, user, cluster, namespace, workload, data, p
 }
 
 /** The verdict for a node is that of a pod pinned to its region, with the node known where a rule asks for it. */
-function verdictOn(set: PolicySet, facts: AdmissionFacts, { name, region, zone, labels, operator }: LedgerNode, each: boolean): Verdict {
+function verdictOn(set: PolicySet, facts: AdmissionFacts, { name, region, zone, labels, operator }: LedgerNode, each: boolean, more: Circumstances = {}): Verdict {
   const node = { name, region, zone, labels, ...(operator === undefined ? {} : { operator }) };
-  return evaluate(set, { ...facts, pod: { ...facts.pod!, pinnedRegions: [region] } }, each ? { node } : {});
+  return evaluate(set, { ...facts, pod: { ...facts.pod!, pinnedRegions: [region] } }, each ? { ...more, node } : more);
 }
 
-/** Names of the BisoPolicies that a break-glass keeps from being asked, if the pod could not run on this node without exceptions; else none. */
+/** Names of the BisoPolicies that would refuse the pod on this node, where it is allowed, but for a break-glass. */
 export function openedByGlass(set: PolicySet, facts: AdmissionFacts, node: LedgerNode): string[] {
   if (!set.exceptions?.some((exception) => exception.spec.breakGlass && isCurrent(exception, facts.time))) return [];
-  const { exceptions = [], without } = verdictOn(set, facts, node, true);
-  const opened = without?.decision === 'refuse' ? exceptions.filter(({ kind, breakGlass }) => breakGlass && kind === 'BisoPolicy') : [];
-  return [...new Set(opened.map(({ policy }) => policy))];
+  const { violations } = verdictOn(set, facts, node, true, { whole: true, unbroken: true });
+  return [...new Set(violations.filter(({ kind, rule, action }) => kind === 'BisoPolicy' && rule !== '' && action !== 'audit').map(({ name }) => name))];
 }
 
 function ask(set: PolicySet, facts: AdmissionFacts, node: LedgerNode, each: boolean): Answer {

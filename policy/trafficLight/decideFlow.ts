@@ -88,32 +88,41 @@ function decidedBy({ rule: { name, spec } }: CompiledTrafficRule, question: Ques
   return { flow, outcome: failed ? 'error' : 'violation', violation };
 }
 
+const SEVERITY: readonly Light[] = ['Green', 'Yellow', 'Red'];
+const severity = ({ flow }: FlowFinding) => SEVERITY.indexOf(flow.light);
+
+/** The first of the worst decides, and what Yellow ones oblige to adds up. */
+export function strictestOf(findings: readonly FlowFinding[]): FlowFinding {
+  const worst = findings.reduce((a, b) => (severity(b) > severity(a) ? b : a));
+  if (findings.length === 1) return worst;
+  const obligations = worst.flow.light === 'Yellow' ? findings.flatMap(({ flow }) => flow.obligations) : [];
+  const once = obligations.filter(({ rule, type }, index) => obligations.findIndex((other) => other.rule === rule && other.type === type) === index);
+  return { ...worst, flow: { ...worst.flow, obligations: once } };
+}
+
 function decidePair(question: Question, pair: Pair): FlowFinding {
   const { policies, facts, data, ends, excepting } = question;
+  const found: FlowFinding[] = [];
   for (const compiled of policies.trafficRulesFor(facts, data, { ...pair, end: ends.other })) {
     const matching = match(compiled, question, pair);
     if (!matching.matches) continue;
     const { name, spec } = compiled.rule;
     if (excepting.from({ kind: 'TrafficRule', name, rule: '', approval: spec.exceptionApproval, permits: spec.light !== 'Red' })) continue;
-    return decidedBy(compiled, question, pair, matching.error);
+    found.push(decidedBy(compiled, question, pair, matching.error));
+    if (!matching.isUnproven) return strictestOf(found);
   }
   const finding = byDefault(question, pair);
   const opened = finding.flow.light === 'Red' && excepting.from({ kind: 'TrafficRule', name: 'default', rule: '', approval: undefined });
-  return opened ? { flow: { ...finding.flow, light: 'Green', reason: `excepted by PolicyException ${opened.name}` }, outcome: 'pass', violation: null } : finding;
+  return strictestOf([...found, opened ? { flow: { ...finding.flow, light: 'Green', reason: `excepted by PolicyException ${opened.name}` }, outcome: 'pass', violation: null } : finding]);
 }
 
-const SEVERITY: readonly Light[] = ['Green', 'Yellow', 'Red'];
-const severity = ({ flow }: FlowFinding) => SEVERITY.indexOf(flow.light);
-
-/** Data of or for Global flows between all the regions: the worst of those flows decides, and what Yellow ones oblige to adds up. */
+/** Data of or for Global flows between all the regions: the strictest of those flows decides. */
 export function decideFlow(question: Question, destination: string): FlowFinding {
   const { data, ends } = question;
   const clearance = ends.destinationClearance ?? data.classification;
   const pairs = expandRegion(data.sourceRegion).flatMap((source) => expandRegion(destination).map((to) => decidePair(question, { source, destination: to, clearance })));
-  const worst = pairs.reduce((a, b) => (severity(b) > severity(a) ? b : a));
+  const worst = strictestOf(pairs);
   if (pairs.length === 1) return worst;
-  const { sourceRegion, destinationRegion, light, reason } = worst.flow;
-  const obligations = light === 'Yellow' ? pairs.flatMap(({ flow }) => flow.obligations) : [];
-  const once = obligations.filter(({ rule, type }, index) => obligations.findIndex((other) => other.rule === rule && other.type === type) === index);
-  return { ...worst, flow: { ...worst.flow, sourceRegion: data.sourceRegion, destinationRegion: destination, reason: `${reason} (${sourceRegion} → ${destinationRegion})`, obligations: once } };
+  const { sourceRegion, destinationRegion, reason } = worst.flow;
+  return { ...worst, flow: { ...worst.flow, sourceRegion: data.sourceRegion, destinationRegion: destination, reason: `${reason} (${sourceRegion} → ${destinationRegion})` } };
 }

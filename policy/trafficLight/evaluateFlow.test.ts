@@ -58,6 +58,7 @@ describe('evaluateFlow', () => {
     ['a rule that permits by what only a pod has', { protocol: 2, rules: [toUs({ conditions: { expression: TRUSTED } })] }, {}, 'Red', /no TrafficRule/],
     ['that rule under version 1', { protocol: 1, rules: [toUs({ conditions: { expression: TRUSTED } })] }, {}, 'Green', /allowed/],
     ['a Red rule that asks for it besides', { protocol: 2, rules: [toUs({ light: 'Red', priority: 900, conditions: { expression: 'pod.privileged || !flow.encrypted' } }), aTrafficRule('all')] }, {}, 'Red', /to-us/],
+    ['a Yellow rule that asks for it, where others permit the flow', { protocol: 2, rules: [toUs({ light: 'Yellow', obligations: [{ type: 'encrypt', parameters: {} }], conditions: { expression: TRUSTED } })] }, { data: { classification: 'Internal' } }, 'Yellow', /under encrypt/],
     ['a rule whose end is to come', { protocol: 2, rules: [until(NOON + 1_000)] }, {}, 'Yellow', /under expire/],
     ['a rule whose end has come', { protocol: 2, rules: [until(NOON), aTrafficRule('all', { priority: 0 })] }, {}, 'Red', /rule to-us permitted it until 2026-06-01T12:00/],
     ['that rule under version 1, too', { protocol: 1, rules: [until(NOON)] }, {}, 'Yellow', /under expire/],

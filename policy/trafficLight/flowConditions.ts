@@ -43,6 +43,8 @@ export interface Matching {
   matches: boolean;
   /** Why the expression could not be evaluated. */
   error?: string;
+  /** It asks what only a pod has of a flow that is none: of no images, `all` holds whatever it asks. Since protocol version 2 such a rule restricts, and permits nothing. */
+  isUnproven?: boolean;
 }
 
 export function conditionsHold(compiled: CompiledTrafficRule, { policies, facts, node, agreements, ends, bounds }: Question, flow: Pick<FlowFacts, 'sourceRegion' | 'destinationRegion' | 'destinationClassification'>): Matching {
@@ -52,10 +54,9 @@ export function conditionsHold(compiled: CompiledTrafficRule, { policies, facts,
   if (timeWindow && !inTimeWindow(timeWindow, facts.time)) return { matches: false };
   if (!expression) return { matches: true };
   if (!expression.ok) return { matches: true, error: expression.message };
-  // A flow that is no pod's has no images or containers, of which `all` holds whatever it asks.
-  if (expression.expression.needsPod && facts.operation === FLOW_OPERATION && spec.light !== 'Red' && protocolOf(policies.set) >= 2) return { matches: false };
+  const isUnproven = expression.expression.needsPod && facts.operation === FLOW_OPERATION && protocolOf(policies.set) >= 2;
   try {
-    return { matches: expression.expression.holds({ facts, node, agreements, flow: flowFactsOf(flow, ends.live), bounds }) };
+    return { matches: expression.expression.holds({ facts, node, agreements, flow: flowFactsOf(flow, ends.live), bounds }), isUnproven };
   } catch (error) {
     return { matches: true, error: firstLine(error) };
   }

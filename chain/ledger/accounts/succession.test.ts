@@ -67,6 +67,8 @@ it('the conflicts that arbitrators have declared with it', () => {
   const caseId = chain.run('bank', 'case.open', claim).transactionId;
   replace('processor');
   expect(chain.draw(caseId)).toEqual([]);
+  chain.run('bank', 'account.transfer', { account: of('processor'), amount: 20 * BPI });
+  expect(chain.draw(chain.run('processor', 'case.open', { ...claim, respondent: of('bank') }).transactionId)).toEqual([]);
 });
 
 it('the namespaces that it pays for', () => {

@@ -97,7 +97,7 @@ export function drawPanel(state: Overlay, block: BlockContext, record: CaseRecor
  * version 2 nobody who registered after the case was opened, or a party could fill the panel; nor who could not register now, as some did under version 1.
  */
 function maySit(state: Overlay, block: BlockContext, { account, categories, conflicts, bond, height }: ArbitratorRecord, record: CaseRecord): boolean {
-  const parties = [record.claimant, record.respondent];
+  const parties = [record.claimant, record.respondent].map((party) => heirOf(state, party));
   if (!categories.includes(record.category) || bond < block.parameters.arbitratorBond || isReplaced(state, account)) return false;
   if (parties.includes(account) || conflicts.some((other) => parties.includes(heirOf(state, other))) || record.sat.includes(account)) return false;
   if ((height >= record.height && protocolAt(state, block.height) >= 2) || isOpenToAll(state, block, account)) return false;

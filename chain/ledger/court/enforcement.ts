@@ -36,7 +36,7 @@ export function enforceForNow(state: Overlay, block: BlockContext, record: CaseR
 
 /** Only a vote brings a validator back: since version 2 it stays in the set while the first panel alone wants it out, and that can be appealed. */
 function removeNow(state: Overlay, block: BlockContext, record: CaseRecord): void {
-  recordRemoval(state, block, record.subject, { by: causeOf(record), owner: record.respondent, keyHash: record.keyHash });
+  recordRemoval(state, block, record.subject, { by: causeOf(record), owner: record.respondent, sued: { keyHash: record.keyHash } });
   const mayLeave = record.decisions.at(-1)!.tier !== 1 || protocolAt(state, block.height) < 2;
   if (mayLeave && record.subject.startsWith(VALIDATOR)) leaveSet(state, block, record.subject.slice(VALIDATOR.length), record.id);
 }

@@ -3,7 +3,7 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import { canonicalJson } from '../../../crypto/canonicalJson.js';
 import type { CourtPayloads } from '../../courtTypes.js';
 import { stateKeys, type NodeRecord } from '../../types.js';
-import { removedSubjects } from '../governance/removals.js';
+import { isRemoved, removedSubjects } from '../governance/removals.js';
 import { Overlay } from '../state.js';
 import { DAY, GovernedChain, governedGenesis } from '../testing/governedChain.js';
 import { nodeCommit } from '../testing/samplePayloads.js';
@@ -74,6 +74,7 @@ describe('a node that is renamed while it is sued', () => {
     expect([commit('owner-a', 'renamed', true), commit('owner-b', 'bad', false)]).toEqual(['Committed', 'Committed']);
     hear(caseId, 0);
     expect([removedNodes(), commit('owner-a', 'third', false)]).toEqual([['node/renamed'], 'Removed']);
+    expect(['node/renamed', 'node/bad'].map((subject) => isRemoved(new Overlay(chain.state), subject))).toEqual([true, false]);
     appeal(caseId, 'owner-a');
     hear(caseId, null);
     expect([removedNodes(), commit('owner-a', 'third', false)]).toEqual([[], 'Committed']);

@@ -8,38 +8,48 @@ import { protocolAt } from '../protocol/protocol.js';
 import type { Overlay } from '../state.js';
 import { withCause, withoutCause } from './causes.js';
 
+const removals = (state: Overlay) => state.records<RemovalRecord>(governanceKeys.removal(''));
+const removedTpms = (state: Overlay): ReadonlySet<string> => new Set(removals(state).flatMap(({ keyHash }) => keyHash ?? []));
+const hasOneOf = (tpms: ReadonlySet<string>, node: NodeRecord | undefined): boolean => node?.attested !== undefined && tpms.has(node.attested.keyHash);
+
+/** By this name, or by the TPM that a node has. */
 export function isRemoved(state: Overlay, subject: string): boolean {
-  return state.read(governanceKeys.removal(subject)) !== undefined;
+  if (state.read(governanceKeys.removal(subject)) !== undefined) return true;
+  const tpms = removedTpms(state);
+  return tpms.size > 0 && subject.startsWith('node/') && hasOneOf(tpms, state.read<NodeRecord>(subject));
 }
 
 /** Whatever was removed and not taken back, and nodes that have its TPM under another name: one question instead of one for each node. */
 export function removedSubjects(state: Overlay): ReadonlySet<string> {
-  const removals = state.records<RemovalRecord>(governanceKeys.removal(''));
-  const tpms = new Set(removals.flatMap(({ keyHash }) => keyHash ?? []));
-  const renamed = tpms.size === 0 ? [] : state.records<NodeRecord>('node/').filter(({ attested }) => attested && tpms.has(attested.keyHash));
-  return new Set([...removals.map(({ subject }) => subject), ...renamed.map(({ name }) => `node/${name}`)]);
+  const tpms = removedTpms(state);
+  const renamed = tpms.size === 0 ? [] : state.records<NodeRecord>('node/').filter((node) => hasOneOf(tpms, node));
+  return new Set([...removals(state).map(({ subject }) => subject), ...renamed.map(({ name }) => `node/${name}`)]);
 }
 
 /** Of a node whose name another owner has taken meanwhile: its marks hold, and that one is left alone. */
 const formerOf = (subject: string): string => `former/${subject}`;
+
+function subjectOf(state: Overlay, named: string, owner: string): string {
+  const node = state.read<NodeRecord>(named);
+  return !node || node.operator === heirOf(state, owner) ? named : formerOf(named);
+}
 
 interface Removal {
   /** The proposal or case. */
   by: string;
   /** The account that answers for the subject. */
   owner: string;
-  /** Of the TPM that it had when it was sued. */
-  keyHash?: string | undefined;
+  /** Of a case, which is against the owner: the TPM that its node had when it was sued. A vote is about whatever has the name. */
+  sued?: { keyHash?: string | undefined };
 }
 
-export function recordRemoval(state: Overlay, { height }: BlockContext, named: string, { by, owner, keyHash: sued }: Removal): void {
+export function recordRemoval(state: Overlay, { height }: BlockContext, named: string, { by, owner, sued }: Removal): void {
   const isNode = named.startsWith('node/') && protocolAt(state, height) >= 2;
-  // A node's subject is the key of its record, which may be gone when another case wants the same.
-  const operator = isNode ? state.read<NodeRecord>(named)?.operator : undefined;
-  const subject = operator === undefined || operator === heirOf(state, owner) ? named : formerOf(named);
+  const subject = isNode && sued ? subjectOf(state, named, owner) : named;
   const key = governanceKeys.removal(subject);
   const known = state.read<RemovalRecord>(key);
-  const keyHash = isNode ? (sued ?? state.read<NodeRecord>(subject)?.attested?.keyHash ?? known?.keyHash) : undefined;
+  // A node's subject is the key of its record, which may be gone when another case wants the same.
+  const keyHash = isNode ? (sued?.keyHash ?? state.read<NodeRecord>(subject)?.attested?.keyHash ?? known?.keyHash) : undefined;
   const marks = { ...(isNode ? { owner } : {}), ...(keyHash === undefined ? {} : { keyHash }) };
   state.write(key, { subject, by: withCause(known?.by, by), height, ...marks } satisfies RemovalRecord);
 }
@@ -75,7 +85,7 @@ export function mustNotBeRemoved(state: Overlay, subject: string): void {
 
 /** A node that was removed comes back under no other name either. `marks` = its owner, and the key hash of its TPM. Throws Refusal 'Removed'. */
 export function mustBeAnother(state: Overlay, marks: readonly (string | undefined)[]): void {
-  const record = state.records<RemovalRecord>(governanceKeys.removal('')).find(({ owner, keyHash }) => [owner, keyHash].some((mark) => mark !== undefined && marks.includes(mark)));
+  const record = removals(state).find(({ owner, keyHash }) => [owner, keyHash].some((mark) => mark !== undefined && marks.includes(mark)));
   if (!record) return;
   const cure = `appeal there, or propose AccountRoles with node-operator for account ${record.owner}`;
   throw new Refusal('Removed', `${record.subject}, which had this owner or TPM, was removed at height ${record.height} by ${record.by}; ${cure}`);
@@ -83,6 +93,6 @@ export function mustBeAnother(state: Overlay, marks: readonly (string | undefine
 
 /** By a vote that lets it operate nodes; what was removed itself stays away. */
 export function letOwnerReturn(state: Overlay, account: string): void {
-  for (const { subject, by, height, owner } of state.records<RemovalRecord>(governanceKeys.removal('')))
+  for (const { subject, by, height, owner } of removals(state))
     if (owner === account) state.write(governanceKeys.removal(subject), { subject, by, height } satisfies RemovalRecord);
 }
