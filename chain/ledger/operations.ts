@@ -17,6 +17,7 @@ import { identityOperations } from './identity/identity.js';
 import { instructionOperations } from './instructions/instructionOperations.js';
 import { proposalOperations } from './governance/proposalOperations.js';
 import { nodeOperations } from './nodes/nodeOperations.js';
+import { nodeRemovalOperations } from './nodes/nodeRemoval.js';
 import type { OperationKind, OperationTable } from './operation.js';
 import { placementOperations } from './placement/placementOperations.js';
 import { policySetOperations } from './policySet/policySetOperations.js';
@@ -31,6 +32,7 @@ const operations: OperationTable = {
   ...agreementOperations,
   ...workloadOperations,
   ...nodeOperations,
+  ...nodeRemovalOperations,
   ...admissionOperations,
   ...flowOperations,
   ...placementOperations,

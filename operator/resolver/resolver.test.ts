@@ -191,6 +191,7 @@ describe('the servers', () => {
     const of = (predicate: object) => changedBy({ statements: [JSON.stringify({ predicate })] } as unknown as FinalisedBlock);
     expect(of({ operationType: 'endpoint.beat', outcome: 'applied', details: { balanced: ['a/b'] } })).toEqual(['a/b']);
     expect(of({ operationType: 'endpoint.beat', outcome: 'refused', details: { balanced: ['a/b'] } })).toEqual([]);
+    expect(of({ operationType: 'node.remove', outcome: 'applied', details: { balanced: ['a/b'] } })).toEqual(['a/b']);
     expect(of({ operationType: 'node.beat', outcome: 'applied' })).toEqual([]);
   });
 });

@@ -33,13 +33,15 @@ export async function nodesOf(accounts: NodeAccounts, { targets, height }: Resol
   return new Set(nodes.flatMap(({ value }) => (value && isOfCluster(value, accounts) ? value.name : [])));
 }
 
+const BALANCING = /^(endpoint\.|node\.remove$)/;
+
 /** Services whose sharing a block changed. */
 export function changedBy({ statements }: FinalisedBlock): string[] {
   const changed = new Set<string>();
   for (const text of statements) {
-    if (!text.includes('"endpoint.')) continue;
+    if (!text.includes('"balanced"')) continue;
     const { predicate } = JSON.parse(text) as Statement;
-    if (predicate.outcome !== 'applied' || !predicate.operationType.startsWith('endpoint.')) continue;
+    if (predicate.outcome !== 'applied' || !BALANCING.test(predicate.operationType)) continue;
     for (const serviceId of (predicate.details as { balanced?: string[] } | undefined)?.balanced ?? []) changed.add(serviceId);
   }
   return [...changed];

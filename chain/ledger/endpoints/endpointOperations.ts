@@ -16,8 +16,11 @@ import type { Overlay } from '../state.js';
 import { differs, routingWeights } from './balance.js';
 import { endpointMessage } from './endpointMessage.js';
 
+const ENDPOINTS = 'endpoint/';
 /** Of one service. */
 const MAX_ENDPOINTS = 256;
+/** Whose calls are shared anew when a node leaves: as many as by one heartbeat. */
+const MAX_SERVICES = 256;
 /** Whoever has not spoken for an endpoint for so long, as of the block before, has left it: its node may be gone, and its address another's by now. */
 const LEFT_MS = 60_000;
 
@@ -92,6 +95,22 @@ function beat({ payload: { endpoints }, body: { sender }, state, block }: Operat
   return applied('Heard', `${endpoints.length} endpoints were measured${balanced.length === 0 ? '' : `; the calls of ${balanced.join(', ')} are shared anew`}`, { balanced });
 }
 
+/** Of a node that leaves, for whoever takes its name next would be believed for them. Returns the services whose calls are shared anew. Throws Refusal 'InUse'. */
+export function endCallsTo(state: Overlay, block: BlockContext, nodeId: string): string[] {
+  const serving: EndpointRecord[] = [];
+  for (const [, text] of state.list(ENDPOINTS)) {
+    const endpoint = text.includes(`"nodeId":${JSON.stringify(nodeId)}`) ? (JSON.parse(text) as EndpointRecord) : undefined;
+    if (endpoint?.nodeId === nodeId && endpoint.healthStatus === 'Healthy') serving.push(endpoint);
+  }
+  const services = [...new Set(serving.map(({ serviceId }) => serviceId))];
+  if (services.length > MAX_SERVICES) throw new Refusal('InUse', `node ${nodeId} serves ${services.length} services; remove its endpoints until at most ${MAX_SERVICES} are left`);
+  for (const endpoint of serving) state.write(stateKeys.endpoint(endpoint.serviceId, endpoint.endpointUrl), { ...endpoint, healthStatus: 'Unhealthy' } satisfies EndpointRecord);
+  return services.filter((serviceId) => balance(state, block, serviceId));
+}
+
+/** Calls go only to nodes that are believed: since version 2 it is another decision when an address is on another one. */
+const hasMoved = (before: LoadBalancingDecision | undefined, { endpointUrl, nodeId }: EndpointRecord): boolean => (before?.performanceMetrics[endpointUrl]?.nodeId ?? nodeId) !== nodeId;
+
 /** A time without blocks is nobody's silence, nor is what a proposer's clock is ahead: one could draw the calls to its own endpoints. */
 function withChainTime(state: Overlay, block: BlockContext, endpoint: EndpointRecord): EndpointRecord {
   return { ...endpoint, lastHeartbeat: block.timestamp - chainTimeSince(state, block, endpoint.lastHeartbeat) };
@@ -102,8 +121,9 @@ function balance(state: Overlay, block: BlockContext, serviceId: string): boolea
   const { timestamp, height } = block;
   const endpoints = endpointsOf(state, serviceId);
   const before = state.read<LoadBalancingDecision>(stateKeys.balancing(serviceId));
-  const weights = routingWeights(protocolAt(state, height) < 2 ? endpoints : endpoints.map((endpoint) => withChainTime(state, block, endpoint)), timestamp);
-  if (!differs(before?.routingWeights ?? {}, weights)) return false;
+  const isNew = protocolAt(state, height) >= 2;
+  const weights = routingWeights(isNew ? endpoints.map((endpoint) => withChainTime(state, block, endpoint)) : endpoints, timestamp);
+  if (!differs(before?.routingWeights ?? {}, weights) && !(isNew && endpoints.some((endpoint) => hasMoved(before, endpoint)))) return false;
   for (const endpoint of endpoints) if (before?.routingWeights[endpoint.endpointUrl] !== undefined && weights[endpoint.endpointUrl] === undefined) failedOver(state, block, endpoint);
   const metrics = endpoints.filter(({ endpointUrl }) => weights[endpointUrl] !== undefined).map(({ endpointUrl, nodeId, latencyMicros }) => [endpointUrl, { nodeId, latencyMicros }]);
   const decision: LoadBalancingDecision = {

@@ -138,3 +138,29 @@ describe('routingWeights', () => {
     );
   });
 });
+
+describe.each([[1, 'eu-1', [url(1)]], [2, 'us-1', []]])('by version %i', (protocol, node, left) => {
+  beforeEach(() => {
+    chain = new ReadyChain({}, testGenesis({ protocol }));
+    put(1);
+    beat([[1, 1_000]]);
+  });
+
+  it(`an address that goes from eu-1 to us-1 is on ${node} in the decision`, () => {
+    chain.run('node-operator', 'endpoint.put', endpoint(1, { nodeId: 'us-1' }, 'us-1'));
+    beat([[1, 1_000]]);
+    expect(decision()!.performanceMetrics[url(1)]!.nodeId).toBe(node);
+  });
+
+  it(`${left.length} endpoints of a node that has left get calls`, () => {
+    const { details } = chain.run('node-operator', 'node.remove', { name: 'eu-1' });
+    expect([Object.keys(decision()!.routingWeights), details]).toEqual([left, left.length === 0 ? { balanced: [SERVICE] } : undefined]);
+  });
+});
+
+it('a node does not leave while too many services would have to be balanced for that', () => {
+  chain = new ReadyChain({}, testGenesis({ protocol: 2 }));
+  const record = { ...endpoint(1), healthStatus: 'Healthy', latencyMicros: 1, lastHeartbeat: 0 };
+  chain.state.apply(Array.from({ length: 257 }, (_, at) => [stateKeys.endpoint(`payments/s${at}`, url(1)), JSON.stringify({ ...record, serviceId: `payments/s${at}` })]));
+  expect(chain.run('node-operator', 'node.remove', { name: 'eu-1' })).toMatchObject({ code: 'InUse' });
+});

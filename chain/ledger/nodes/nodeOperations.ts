@@ -1,4 +1,4 @@
-// Nodes: committed by an operator with stake behind them, reported ready or not, removed when nothing runs there (agreement 1.2, 4.1).
+// Nodes: committed by an operator with stake behind them, and reported ready or not (agreement 1.2, 4.1).
 import { formatAmount, parseAmount } from '../../../api/amounts.js';
 import { LABELS } from '../../../api/labels.js';
 import { stateKeys, type AccountRecord, type NodeCommitment, type NodeRecord } from '../../types.js';
@@ -8,12 +8,11 @@ import { mustBeIdentified } from '../identity/identity.js';
 import { Refusal } from '../ledgerError.js';
 import { applied, clusterObject, type BlockContext, type Effect, type Operation, type OperationTable } from '../operation.js';
 import { protocolAt } from '../protocol/protocol.js';
-import { forfeitHour, nodeParticipant } from '../rewards/participants.js';
 import { isValidatorAccount } from '../staking/validatorsInForce.js';
 import type { Overlay } from '../state.js';
 import { attestationOf, attestationOperations } from './attestation.js';
 import { commitmentFault } from './commitment.js';
-import { forgetBeats, livenessOperations } from './liveness.js';
+import { livenessOperations } from './liveness.js';
 import { overcommitments, overcommitmentText, usable } from './measured.js';
 import { mustOwn } from './nodeOwner.js';
 
@@ -157,22 +156,9 @@ function report(operation: Operation<'node.report'>): Effect {
   return applied('Reported', `node ${name} is ${ready ? 'ready' : 'not ready'}${overruled}`);
 }
 
-function remove({ payload: { name }, body: { sender }, roles, state, block }: Operation<'node.remove'>): Effect {
-  const node = state.read<NodeRecord>(stateKeys.node(name));
-  if (!node) return applied('Absent', `node ${name} is not on the ledger`);
-  if (!roles.includes('operator')) mustOwn(node, sender);
-  if (node.allocated.pods > 0)
-    throw new Refusal('InUse', `node ${name} still has ${node.allocated.pods} pods placed on it; report them Failed or Released first`);
-  state.remove(stateKeys.node(name));
-  forgetBeats(state, name);
-  if (protocolAt(state, block.height) >= 2) forfeitHour(state, nodeParticipant(name));
-  return applied('Removed', `node ${name} is removed`);
-}
-
-export const nodeOperations: OperationTable<'node.commit' | 'node.report' | 'node.remove' | 'node.beat' | 'node.lost' | 'node.challenge'> = {
+export const nodeOperations: OperationTable<'node.commit' | 'node.report' | 'node.beat' | 'node.lost' | 'node.challenge'> = {
   ...livenessOperations,
   ...attestationOperations,
   'node.commit': { roles: ['node-operator'], object: clusterObject('Node'), execute: commit },
   'node.report': { roles: ['operator', 'node-operator'], object: clusterObject('Node'), execute: report },
-  'node.remove': { roles: ['operator', 'node-operator'], object: clusterObject('Node'), execute: remove },
 };
