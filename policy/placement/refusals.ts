@@ -2,7 +2,7 @@
 import { compilePolicySet } from '../compiledPolicySet.js';
 import { evaluate, type Circumstances } from '../evaluate.js';
 import { isCurrent } from '../exceptions.js';
-import type { AdmissionFacts, LedgerNode, PolicySet, Verdict } from '../types.js';
+import type { AdmissionFacts, AppliedException, LedgerNode, PolicySet, Verdict, Violation } from '../types.js';
 
 /** What refuses a node: the rule's name, and why. */
 export interface PolicyRefusal {
@@ -38,6 +38,13 @@ export function openedByGlass(set: PolicySet, facts: AdmissionFacts, node: Ledge
   if (!set.exceptions?.some((exception) => exception.spec.breakGlass && isCurrent(exception, facts.time))) return [];
   const { violations } = verdictOn(set, facts, node, true, { whole: true, unbroken: true });
   return [...new Set(violations.filter(({ kind, rule, action }) => kind === 'BisoPolicy' && rule !== '' && action !== 'audit').map(({ name }) => name))];
+}
+
+/** What the pod is let past on this node, where it is allowed: rules by exceptions, and policies that only audit. */
+export function concessionsOn(set: PolicySet, facts: AdmissionFacts, node: LedgerNode): { exceptions: AppliedException[]; audited: Violation[] } {
+  const mayHaveAny = set.exceptions?.some((exception) => isCurrent(exception, facts.time)) || set.policies.some(({ spec }) => spec.violationAction === 'audit');
+  const { exceptions = [], violations = [] } = mayHaveAny ? verdictOn(set, facts, node, true, { whole: true }) : {};
+  return { exceptions, audited: violations.filter(({ kind }) => kind === 'BisoPolicy') };
 }
 
 function ask(set: PolicySet, facts: AdmissionFacts, node: LedgerNode, each: boolean): Answer {

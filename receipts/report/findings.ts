@@ -49,10 +49,14 @@ const ENFORCED = /^(BisoPolicy|TrafficRule|Agreement|Guard)\/([^/:]+)(?:\/[^:]*)
 
 const detailsOf = ({ details }: ReceiptPredicate): VerdictDetails => (details ?? {}) as VerdictDetails;
 const isVerdict = ({ operationType }: ReceiptPredicate) => operationType === 'admission.verdict';
+const isPlacement = ({ operationType, code }: ReceiptPredicate) => operationType === 'placement.request' && code === 'Placed';
+/** A placement tells what its pod was let past on that node, since protocol version 2. */
+const isDecision = (predicate: ReceiptPredicate) => isVerdict(predicate) || isPlacement(predicate);
 const ADMITTED = ['Admitted', 'AlreadyAdmitted'];
 const asksForPod = (predicate: ReceiptPredicate) => isVerdict(predicate) && predicate.object?.kind === 'Pod' && (detailsOf(predicate).operation === 'CREATE' || ADMITTED.includes(predicate.code));
 /** Let through, and not all that it is against is in its receipt: that can be any policy. */
-const isUntold = (predicate: ReceiptPredicate) => isVerdict(predicate) && predicate.outcome === 'allowed' && (detailsOf(predicate).violations === undefined || detailsOf(predicate).violationsLeftOut !== undefined);
+const isUntold = (predicate: ReceiptPredicate) =>
+  isDecision(predicate) && predicate.outcome !== 'refused' && (detailsOf(predicate).violationsLeftOut !== undefined || (predicate.outcome === 'allowed' && detailsOf(predicate).violations === undefined));
 const count = (some: readonly unknown[], one: string, many = `${one}s`) => `${some.length} ${some.length === 1 ? one : many}`;
 const unique = (texts: readonly string[]) => [...new Set(texts.map((text) => text.replaceAll(/\s+/g, ' ').trim()).filter((text) => text !== ''))].sort();
 
@@ -88,7 +92,7 @@ function admission(predicates: readonly ReceiptPredicate[]): Finding {
 }
 
 function placement(predicates: readonly ReceiptPredicate[]): Finding {
-  const placed = predicates.filter(({ operationType, code }) => operationType === 'placement.request' && code === 'Placed');
+  const placed = predicates.filter(isPlacement);
   const bindings = predicates.filter((predicate) => isVerdict(predicate) && predicate.object?.kind === 'Binding');
   const refused = bindings.filter(({ outcome }) => outcome === 'refused');
   const past = uncertified(predicates);
@@ -110,12 +114,13 @@ interface Against {
   regulations: string[];
 }
 
-/** Verdicts that name a violation of each policy, rule or agreement, each once. */
+/** Verdicts and placements that name a violation of each policy, rule or agreement, each once. */
 function verdictsAgainst(predicates: readonly ReceiptPredicate[]): Map<string, Against> {
   const found = new Map<string, Against>();
-  for (const predicate of predicates.filter(isVerdict)) {
+  for (const predicate of predicates.filter(isDecision)) {
     for (const { kind, name, regulation } of detailsOf(predicate).violations ?? []) {
-      if (!POLICY_KINDS.has(kind)) continue;
+      // An agreement and its successor are named together: what was let in was covered by the other.
+      if (!POLICY_KINDS.has(kind) || (kind === 'Agreement' && predicate.outcome !== 'refused')) continue;
       const policy = nameOf(kind, name);
       const against = found.get(policy) ?? { refused: [], allowed: [], regulations: [] };
       const list = predicate.outcome === 'refused' ? against.refused : against.allowed;
@@ -137,6 +142,8 @@ function keptReason({ refused, allowed }: Against, remedied: readonly ReceiptPre
   return [...broken, `${count(refused, 'request')} refused`].join('; ');
 }
 
+const excepted = (predicates: readonly ReceiptPredicate[]) => predicates.filter((predicate) => isDecision(predicate) && (detailsOf(predicate).exceptions ?? []).length > 0);
+
 const DEFAULT_KEPT = 'Where no TrafficRule matched, Confidential and Restricted data stayed in its region, and all data with those who are cleared for it';
 
 /** By policy, rule or agreement: those that a verdict named, those that acted on what ran, those that the agreement requires. */
@@ -145,6 +152,7 @@ function policies(predicates: readonly ReceiptPredicate[], agreement: AgreementT
   const cutShort = predicates.filter(isUntold);
   const acted = enforced(predicates).filter(({ policy }) => policy !== 'NotCertified');
   const names = unique([...verdicts.keys(), ...acted.map(({ policy }) => policy), ...(agreement?.requiredPolicies ?? [])]);
+  const opened = new Set(excepted(predicates).flatMap((predicate) => detailsOf(predicate).exceptions!.map(({ policy }) => (policy === 'default' ? WITHOUT_RULE : policy))));
   return names.map((name): Finding => {
     const remedied = acted.filter(({ policy }) => policy === name).map(({ predicate }) => predicate);
     const against = verdicts.get(name) ?? { refused: [], allowed: [], regulations: [] };
@@ -153,7 +161,7 @@ function policies(predicates: readonly ReceiptPredicate[], agreement: AgreementT
     const required = agreement?.requiredPolicies.includes(name) ? `, which agreement ${agreement.name} requires,` : '';
     return {
       id: `policy-${name}`,
-      title: name === WITHOUT_RULE ? DEFAULT_KEPT : `Policy ${name}${required} was kept`,
+      title: (name === WITHOUT_RULE ? DEFAULT_KEPT : `Policy ${name}${required} was kept`) + (opened.has(name) ? ', but for exceptions' : ''),
       state: remedied.length + against.allowed.length + untold.length === 0 ? 'satisfied' : 'not-satisfied',
       reason: keptReason(against, remedied, untold),
       regulations: unique(against.regulations),
@@ -180,15 +188,16 @@ function underAgreement(predicates: readonly ReceiptPredicate[], agreement: Agre
 }
 
 function exceptions(predicates: readonly ReceiptPredicate[]): Finding[] {
-  const past = predicates.filter((predicate) => isVerdict(predicate) && (detailsOf(predicate).exceptions ?? []).length > 0);
+  const past = excepted(predicates);
   if (past.length === 0) return [];
+  const counts = Object.entries({ verdict: past.filter(isVerdict), placement: past.filter(isPlacement) }).flatMap(([what, some]) => (some.length > 0 ? count(some, what) : []));
   const named = unique(past.flatMap((predicate) => detailsOf(predicate).exceptions!.map(({ name, policy }) => `${name} (past ${policy})`)));
   return [
     {
       id: 'exceptions',
       title: 'Pods were let past a policy only by an exception that its approvers signed',
       state: 'satisfied',
-      reason: `${count(past, 'verdict')} rested on ${named.join(', ')}`,
+      reason: `${counts.join(' and ')} rested on ${named.join(', ')}`,
       regulations: [],
       evidence: inOrder(past),
     },
@@ -197,7 +206,9 @@ function exceptions(predicates: readonly ReceiptPredicate[]): Finding[] {
 
 const inOrder = (some: readonly ReceiptPredicate[]): ReceiptPredicate[] => [...new Set(some)].sort((a, b) => a.blockHeight - b.blockHeight || a.index - b.index);
 
-/** `predicates` = all receipts of the tenant's namespace in the period, which the caller has proved to be all (verifyHistory). */
-export function complianceFindings(predicates: readonly ReceiptPredicate[], agreement?: AgreementTerms): Finding[] {
+/** `all` = all receipts of the tenant's namespace in the period, which the caller has proved to be all (verifyHistory). */
+export function complianceFindings(all: readonly ReceiptPredicate[], agreement?: AgreementTerms): Finding[] {
+  // What an account sent that has no right to it is no request of the tenant's.
+  const predicates = all.filter(({ code }) => code !== 'NotPermitted');
   return [...underAgreement(predicates, agreement), admission(predicates), placement(predicates), ...policies(predicates, agreement), ...exceptions(predicates)];
 }

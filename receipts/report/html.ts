@@ -1,7 +1,7 @@
 // The report as a page for people, which needs nothing but itself; each statement links to its receipts beside it.
 import type { ReceiptPredicate } from '../types.js';
 import type { Finding } from './findings.js';
-import { HISTORY_FILE, isoTime, receiptFile, reportTitle, type ReportHeader } from './reportHeader.js';
+import { HISTORY_FILE, isoTime, NOT_SHOWN, receiptFile, reportTitle, type ReportHeader } from './reportHeader.js';
 
 const ESCAPES: Record<string, string> = { '&': '&amp;', '<': '&lt;', '>': '&gt;', '"': '&quot;', "'": '&#39;' };
 /** What cannot be seen, or turns around the text that follows, is shown by its number. */
@@ -36,7 +36,7 @@ export function htmlReport(header: ReportHeader, findings: readonly Finding[]): 
 <p>From ${isoTime(from)} to ${isoTime(to)}: ${receipts} receipts of namespace ${escapeHtml(namespace)}, which the ledger's state as of block ${height} of chain ${escapeHtml(chainId)}
 (<code>${headerHash}</code>) proves to be all. Both can be checked without any server: <code>kubectl enc report --offline ${HISTORY_FILE} --genesis genesis.json --from ${isoTime(from)} --to ${isoTime(to)}</code> works these statements out again from the list, once it has found that whole,
 <code>kubectl enc verify --offline receipts/ID.json --genesis genesis.json</code> for each receipt.
-What ran while the namespace was not enforced left no receipt, and is not in this report.</p>
+${NOT_SHOWN}</p>
 ${under}
 <ul>${findings.map(({ id, title: what, state }) => `<li><a href="#${escapeHtml(id)}">${escapeHtml(what)}</a>: <span class="${state}">${state}</span></li>`).join('\n')}</ul>
 ${findings.map(section).join('\n')}

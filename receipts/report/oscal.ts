@@ -2,7 +2,7 @@
 import { sha256Hex } from '../../crypto/hash.js';
 import type { ReceiptPredicate } from '../types.js';
 import type { Finding } from './findings.js';
-import { isoTime, receiptFile, reportTitle, type ReportHeader } from './reportHeader.js';
+import { isoTime, NOT_SHOWN, receiptFile, reportTitle, type ReportHeader } from './reportHeader.js';
 
 const OSCAL_VERSION = '1.1.3';
 const NAMESPACE = 'https://enc.metanode.io/ns/oscal';
@@ -60,7 +60,7 @@ export function oscalReport(header: ReportHeader, findings: readonly Finding[]):
         {
           uuid: uuid('result'),
           title: reportTitle(header),
-          description: `From all ${receipts} receipts of namespace ${namespace} from ${isoTime(from)} to ${collected}, proved whole by the ledger's state as of block ${height} of chain ${chainId}.`,
+          description: `From all ${receipts} receipts of namespace ${namespace} from ${isoTime(from)} to ${collected}, proved whole by the ledger's state as of block ${height} of chain ${chainId}. ${NOT_SHOWN}`,
           start: isoTime(from),
           end: collected,
           'reviewed-controls': { 'control-selections': [{ 'include-controls': findings.map(({ id }) => ({ 'control-id': token(id) })) }] },

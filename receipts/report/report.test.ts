@@ -43,8 +43,13 @@ describe('complianceFindings', () => {
     ['pods under others alone', [[under('lending'), allowed], terms], { agreement: 'not-satisfied', 'certified-admission': 'satisfied', 'certified-placement': 'satisfied', 'policy-encrypted': 'satisfied', 'policy-eu-only': 'satisfied' }],
     ['a pod let in whose receipt names only some of the policies that it is against', [[cutShort], terms], { 'certified-admission': 'satisfied', 'certified-placement': 'satisfied', 'policy-encrypted': 'not-satisfied', 'policy-eu-only': 'not-satisfied' }],
     ['a pod let in whose receipt names none for want of room', [[refused, untold]], { 'certified-admission': 'satisfied', 'certified-placement': 'satisfied', 'policy-eu-only': 'not-satisfied' }],
+    ['an agreement that has not begun, named beside the one in force', [[verdict(14, 'allowed', { violations: [{ kind: 'Agreement', name: 'successor', rule: 'in-force', regulation: '' }] })]], { 'certified-admission': 'satisfied', 'certified-placement': 'satisfied' }],
     ['an exception', [[excepted]], { 'certified-admission': 'satisfied', 'certified-placement': 'satisfied', exceptions: 'satisfied' }],
   ])('%s', (_what, [predicates, agreement], states) => expect(stateOf(complianceFindings(predicates, agreement))).toEqual(states));
+
+  it('counts nothing that an account sent without the right to', () => {
+    expect(complianceFindings([...all, { ...byHand, index: 9, code: 'NotPermitted' }])).toEqual(complianceFindings(all));
+  });
 
   it('tells of verdicts that the validators refused as wrong', () => {
     const wrong = receipt(9, { outcome: 'refused', code: 'VerdictMismatch', details: undefined });

@@ -22,4 +22,8 @@ export const receiptFile = (receiptId: string): string => `receipts/${receiptId}
 export const HISTORY_FILE = 'history.json';
 export const isoTime = (ms: number): string => new Date(ms).toISOString();
 
+/** What receipts of one namespace and period cannot show; every form of the report says so. */
+export const NOT_SHOWN =
+  'A policy counts as kept if no receipt of the period is against it. That does not show that it was in force all the time, and leaves out what was let in or found before the period, and what ran while the namespace was not enforced.';
+
 export const reportTitle = ({ namespace, agreement }: ReportHeader): string => `Compliance of tenant ${namespace}${agreement ? ` under agreement ${agreement.name}` : ''}`;

@@ -9,6 +9,7 @@ import { protocolAt } from '../protocol/protocol.js';
 import type { Overlay } from '../state.js';
 import { terminationOf } from '../termination/terminationRecord.js';
 import { choose, chooseWithout, type Choice } from './choose.js';
+import { concessionDetails } from './concessions.js';
 import { decide, podOf } from './decide.js';
 import { forgetNomination, nominate } from './nominated.js';
 import { isOutOfReach, takeBack } from './outOfReach.js';
@@ -53,13 +54,14 @@ function request(operation: Request): Effect {
   if (admission.facts.pod!.constraints?.group) {
     const { placed, choice, triedAt } = placeGroup(state, block, sender, admission);
     if (choice.node === null) return wait(operation, admission, choice, triedAt);
-    return applied('Placed', `${choice.message}; with all of its group`, { node: choice.node, message: choice.message, policyHeight, group: placed });
+    const concessions = concessionDetails(state, block, placed.map(({ podUid }) => podUid));
+    return applied('Placed', `${choice.message}; with all of its group`, { node: choice.node, message: choice.message, policyHeight, group: placed, ...concessions });
   }
   const choice = foreseen(state, block, sender, admission, choose(state, block, admission));
   const { node, message } = choice;
   if (node === null) return wait(operation, admission, choice);
   const breach = decide(state, block, sender, admission, { ...choice, node }) ?? recovery;
-  return applied('Placed', message, { node, message, policyHeight, ...(breach === undefined ? {} : { breach }) });
+  return applied('Placed', message, { node, message, policyHeight, ...(breach === undefined ? {} : { breach }), ...concessionDetails(state, block, [payload.podUid]) });
 }
 
 /** Since version 2, nobody goes for a pod that would not take the place then: that finds none all the same, or that nobody can pay for. Throws Refusal. */
