@@ -1,56 +1,61 @@
-// kubectl enc diff-policy: which running workloads would turn Green, Yellow or Red if these policies were applied.
+// kubectl enc diff-policy: which running workloads would turn Green, Yellow or Red if these policies were applied, and what would be done to them.
 import type { Command } from 'commander';
 import type { EncCluster } from '../../api/index.js';
-import { API_VERSION, PLURALS } from '../../api/labels.js';
 import { enforcedByNetwork, ENFORCES_ANNOTATION } from '../../api/networkEnforces.js';
-import { type AdmissionRecord, type NodeRecord, type SchedulingDecision } from '../../chain/types.js';
 import type { PolicySet } from '../../policy/types.js';
 import { CliError } from '../bpci/cliError.js';
 import { oneLine, table } from '../bpci/table.js';
 import { inputName } from '../readInput.js';
+import { remark } from '../runProgram.js';
 import { openCluster } from './clusterReader.js';
 import { kubeconfigFile, type ChainFlags } from './config.js';
+import { refusedChanges, unapproved, withApproved } from './manifests/asTaken.js';
 import { isPolicy, policiesOf } from './manifests/policiesOf.js';
 import { readManifests, type Manifest } from './manifests/readManifests.js';
 import { chainOptions, kubeconfigOption, outputOption, type Output, type Print } from './options.js';
-import { policyImpact, type Impact, type Networks, type Running } from './policyImpact.js';
-import { withChain, type OpenChain } from './withChain.js';
+import { getsGraver, policyImpact, turnsRed, type Impact, type Networks } from './policyImpact.js';
+import { readLive, readRunning } from './readRunning.js';
+import { withChain } from './withChain.js';
 
 interface Flags extends ChainFlags, Output {
   kubeconfig?: string;
   remove?: boolean;
 }
 
+const warn = (text: string) => remark(`warning: ${oneLine(text)}`);
+
 export function addDiffPolicyCommand(program: Command, print: Print): void {
   const command = program
     .command('diff-policy')
-    .description('which running pods would turn Green, Yellow or Red under changed policies, and to which regions they could send no more; nothing is applied. Exits 1 when one would turn Red')
+    .description('which running pods would turn Green, Yellow or Red under changed policies, what would be done to them, and where they could send no more; nothing is applied. Exits 1 when one would turn Red or meet a graver action, or the change would be refused')
     .argument('<file...>', 'BisoPolicies, TrafficRules, PolicyExceptions, Agreements, YAML or JSON')
     .option('--remove', 'as if the objects of the files were removed');
   outputOption(kubeconfigOption(chainOptions(command))).action(async (files: string[], flags: Flags) => {
     const manifests = readManifests('FILE', files);
     if (!manifests.some(isPolicy)) throw new CliError(`${files.map(inputName).join(', ')}: no policy, rule, exception or agreement is in there`);
-    const networks = await networksOf(flags);
-    const { impact, pods } = await withChain(flags, async (chain) => {
-      const before = chain.client.policySet();
-      const after = flags.remove ? without(before, manifests.filter(isPolicy)) : policiesOf(manifests, before);
-      const running = await runningOf(chain);
-      return { impact: policyImpact(before, after, running, chain.client.head().timestamp, { before: networks, after: flags.remove ? networks : changedBy(manifests, networks) }), pods: running.length };
+    const file = kubeconfigFile(flags.kubeconfig);
+    const live = await readLive(file === undefined ? undefined : openCluster(file), warn);
+    const networks: Networks = new Map(live.encClusters?.map(network));
+    const { impact, pods, refused } = await withChain(flags, async ({ client }) => {
+      const before = client.policySet();
+      const wanted = flags.remove ? without(before, manifests.filter(isPolicy)) : policiesOf(manifests, before);
+      unapproved(wanted, before).forEach(warn);
+      const running = await readRunning(client, live, warn);
+      const impact = policyImpact(before, withApproved(before, wanted), running, client.head().timestamp, { before: networks, after: flags.remove ? networks : changedBy(manifests, networks) });
+      return { impact, pods: running.length, refused: refusedChanges(before, wanted) };
     });
     print(flags.output === 'json' ? JSON.stringify(impact, null, 2) : impactText(impact, pods));
-    const red = impact.filter(({ after }) => after === 'Red').length;
-    if (red > 0) throw new CliError(`${red} running ${red === 1 ? 'pod' : 'pods'} would turn Red`, 1);
+    const against = [...harmOf(impact), ...refused];
+    if (against.length > 0) throw new CliError(against.join('; '), 1);
   });
 }
 
-const network = ({ metadata: { name, annotations } }: Pick<EncCluster, 'metadata'>) => [name, enforcedByNetwork(annotations)] as const;
-
-/** Without a cluster, or one that has no EncClusters, no network is known to enforce anything. */
-async function networksOf({ kubeconfig }: Flags): Promise<Networks> {
-  const file = kubeconfigFile(kubeconfig);
-  const list = file === undefined ? undefined : await openCluster(file).get<{ items: EncCluster[] }>(`/apis/${API_VERSION}/${PLURALS.EncCluster}`);
-  return new Map(list?.items.map(network));
+function harmOf(impact: readonly Impact[]): string[] {
+  const counted = ({ length }: readonly Impact[], what: string) => (length === 0 ? [] : [`${length} running ${length === 1 ? 'pod' : 'pods'} ${what}`]);
+  return [...counted(impact.filter(turnsRed), 'would turn Red'), ...counted(impact.filter((one) => !turnsRed(one) && getsGraver(one)), 'would stay Red and meet a graver action')];
 }
+
+const network = ({ metadata: { name, annotations } }: Pick<EncCluster, 'metadata'>) => [name, enforcedByNetwork(annotations)] as const;
 
 /** Applying a file leaves the annotations that it does not name. */
 function changedBy(manifests: readonly Manifest[], networks: Networks): Networks {
@@ -58,7 +63,11 @@ function changedBy(manifests: readonly Manifest[], networks: Networks): Networks
   return changed.length === 0 ? networks : new Map([...networks, ...changed.map(network)]);
 }
 
-function without(set: PolicySet, manifests: readonly { kind: string; metadata: { name: string } }[]): PolicySet {
+/** Throws CliError when one is not in force: a misspelt name would seem to change nothing. */
+function without(set: PolicySet, manifests: readonly Manifest[]): PolicySet {
+  const inForce: Record<string, readonly { name: string }[] | undefined> = { EncCluster: set.clusters, Agreement: set.agreements, BisoPolicy: set.policies, TrafficRule: set.rules, PolicyException: set.exceptions };
+  const absent = manifests.find(({ kind, metadata }) => !inForce[kind]?.some(({ name }) => name === metadata.name));
+  if (absent) throw new CliError(`${absent.file}: ${absent.kind} ${absent.metadata.name} is not in force, so it cannot be removed; kubectl enc status names what is`);
   const kept = <T extends { name: string }>(kind: string, list: readonly T[]): T[] => list.filter(({ name }) => !manifests.some((manifest) => manifest.kind === kind && manifest.metadata.name === name));
   return {
     ...set,
@@ -69,24 +78,18 @@ function without(set: PolicySet, manifests: readonly { kind: string; metadata: {
   };
 }
 
-async function runningOf({ client }: OpenChain): Promise<Running[]> {
-  const [admissions, decisions, nodes] = await Promise.all([
-    client.listState<AdmissionRecord>('admission/'),
-    client.listState<SchedulingDecision>('decision/'),
-    client.listState<NodeRecord>('node/'),
-  ]);
-  const byPod = new Map(decisions.map(({ value }) => [value.pod.uid, value]));
-  const byName = new Map(nodes.map(({ value }) => [value.name, value]));
-  return admissions.map(({ value: admission }) => {
-    const decision = byPod.get(admission.facts.object.uid);
-    const node = decision && byName.get(decision.targetNode);
-    return { admission, ...(decision ? { decision } : {}), ...(node ? { node } : {}) };
-  });
+const OUTSIDE = 'outside: all that is no placed pod, such as the internet and the Kubernetes API; DNS stays';
+
+function actionText({ action: { before, after }, audited }: Impact): string {
+  if (after === 'none' && before === 'none') return audited.length > 0 ? 'audited' : '-';
+  return before === 'none' ? after : `${after} (${before === after ? 'as now' : `now ${before}`})`;
 }
+
+const rowOf = (one: Impact) => [one.pod, one.workload ?? '-', one.node ?? '-', one.before, one.after, actionText(one), [...one.loses, ...(one.losesOutside ? ['outside'] : [])].join(', ') || '-'];
 
 export function impactText(impact: readonly Impact[], pods: number): string {
   if (impact.length === 0) return `no light changes, and no flow closes: ${pods} admitted ${pods === 1 ? 'pod' : 'pods'} asked`;
-  const rows = impact.map(({ pod, workload, node, before, after, loses }) => [pod, workload ?? '-', node ?? '-', before, after, loses.join(', ') || '-']);
-  const red = impact.filter(({ after }) => after === 'Red').map(({ message }) => oneLine(message));
-  return [table([['POD', 'WORKLOAD', 'NODE', 'NOW', 'THEN', 'LOSES FLOWS TO'], ...rows]), ...(red.length > 0 ? ['', ...red] : [])].join('\n');
+  const why = impact.flatMap(({ pod, after, message, audited }) => [...(after === 'Red' ? [message] : []), ...audited.map((text) => `audit: Pod ${pod}: ${text}`)]);
+  const notes = [...why.map(oneLine), ...(impact.some(({ losesOutside }) => losesOutside) ? [OUTSIDE] : [])];
+  return [table([['POD', 'WORKLOAD', 'NODE', 'NOW', 'THEN', 'ACTION', 'LOSES FLOWS TO'], ...impact.map(rowOf)]), ...(notes.length > 0 ? ['', ...notes] : [])].join('\n');
 }

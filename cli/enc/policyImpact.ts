@@ -1,32 +1,77 @@
-// What a changed policy would do to what runs: each admitted pod's recorded facts, judged where it runs, before and after; and where it could send to no more.
+// What a changed policy would do to what runs: each pod judged as the operator does, before and after; and where it could send to no more.
 import type { AdmissionRecord, NodeRecord, SchedulingDecision } from '../../chain/types.js';
-import { answerTo, PLACES } from '../../operator/enforcement/networkPolicies.js';
-import { evaluate } from '../../policy/evaluate.js';
-import type { AdmissionFacts, Light, PolicySet, Verdict } from '../../policy/types.js';
+import type { Pod } from '../../kube/kubeObject.js';
+import { decide } from '../../operator/enforcement/decide.js';
+import { judge, type Judgement, type Remedy } from '../../operator/enforcement/judge.js';
+import { answerTo, PLACES, type NetworkPolicy } from '../../operator/enforcement/networkPolicies.js';
+import { openedBy } from '../../operator/enforcement/openedBy.js';
+import { ownLabels, placeLabels, withLabels } from '../../operator/enforcement/podLabels.js';
+import { isOver } from '../../operator/scheduler/decide.js';
+import { describeViolation } from '../../policy/message.js';
+import type { AdmissionFacts, Light, PolicySet, Verdict, Violation } from '../../policy/types.js';
 
 export interface Running {
   admission: AdmissionRecord;
   /** Where it was placed; undefined when it still waits. */
   decision?: SchedulingDecision;
   node?: NodeRecord;
+  /** This and the following are as the cluster has them now; undefined where that is not known. */
+  pod?: Pod | undefined;
+  namespaceLabels?: Record<string, string> | undefined;
+  /** Of its namespace. */
+  networkPolicies?: readonly NetworkPolicy[] | undefined;
 }
-export interface Impact {
+
+/** What the operator does to a pod, from nothing to the gravest. */
+const ACTIONS = { none: 'none', report: 'reported', migrate: 'moved', cut: 'cut off', stop: 'removed' } as const satisfies Record<Remedy, string>;
+type Action = (typeof ACTIONS)[Remedy];
+interface Change<T> {
+  before: T;
+  after: T;
+}
+
+export interface Impact extends Change<Light> {
   pod: string;
   workload: string | null;
   node: string | null;
-  before: Light;
-  after: Light;
+  action: Change<Action>;
   /** Regions to which its flows are open now, declared or not, and would be closed by the network. */
   loses: string[];
+  /** It may send anywhere now, and could then reach only placed pods and DNS. */
+  losesOutside: boolean;
+  /** Rules of audit policies that it would violate, and does not now. */
+  audited: string[];
   /** Of the verdict afterwards. */
   message: string;
 }
 
-function verdictOn(set: PolicySet, { admission: { facts }, node }: Running, now: number): Verdict {
-  const current = { ...facts, time: now };
-  if (!node || !facts.pod) return evaluate(set, current);
-  const { name, region, zone, labels, operator } = node;
-  return evaluate(set, { ...current, pod: { ...facts.pod, pinnedRegions: [region] } }, { node: { name, region, zone, labels, operator } });
+export const turnsRed = ({ before, after }: Impact): boolean => after === 'Red' && before !== 'Red';
+export const getsGraver = ({ action }: Impact): boolean => Object.values(ACTIONS).indexOf(action.after) > Object.values(ACTIONS).indexOf(action.before);
+
+/** As it was admitted, in its namespace as that is now. */
+function factsOf({ admission: { facts }, namespaceLabels = facts.namespace.labels }: Running): AdmissionFacts {
+  return { ...facts, namespace: { name: facts.namespace.name, labels: namespaceLabels } };
+}
+
+function judged(set: PolicySet, running: Running, time: number): Judgement {
+  const { pod, node, decision } = running;
+  const facts = factsOf(running);
+  const live = pod && { facts: withLabels(facts, { ...facts.pod!.labels, ...placeLabels(pod) }), labels: ownLabels(pod) };
+  return judge(set, { facts, region: node?.region, node, time, openedByGlass: decision?.openedByGlass ?? [], ...live });
+}
+
+/** What cannot be moved is cut off, and what cannot be cut off is removed. Decided as if nothing had been done to it yet. */
+function actionOn({ pod, decision, networkPolicies = [] }: Running, judgement: Judgement, now: number): Action {
+  if (!decision) return ACTIONS.none;
+  if (!pod) return ACTIONS[judgement.remedy];
+  const untouched = { ...pod, metadata: { ...pod.metadata, labels: ownLabels(pod) } };
+  const step = decide({ pod: untouched, judgement, region: undefined, neighbours: [], now, openedBy: openedBy(pod, networkPolicies) });
+  return ACTIONS[step.do === 'cut' || step.do === 'stop' ? step.do : judgement.remedy];
+}
+
+function newlyAudited(before: Verdict, after: Verdict): string[] {
+  const isKnown = ({ name, rule }: Violation) => before.violations.some((one) => one.action === 'audit' && one.name === name && one.rule === rule);
+  return after.violations.filter((one) => one.action === 'audit' && !isKnown(one)).map(describeViolation);
 }
 
 /** Flows follow these alone. */
@@ -37,32 +82,43 @@ function haveSameFlows(before: PolicySet, after: PolicySet): boolean {
 
 /** By EncCluster, the obligations that its network is said to enforce; that is in an annotation, not on the ledger. */
 export type Networks = ReadonlyMap<string, ReadonlySet<string>>;
-interface Change<T> {
-  before: T;
-  after: T;
-}
 const NO_NETWORK: Networks = new Map();
 
-function lostFlows(policies: Change<PolicySet>, networks: Change<Networks>, facts: AdmissionFacts, time: number): string[] {
-  if (facts.data === null || facts.pod === null) return [];
-  const [now, then] = (['before', 'after'] as const).map((when) => answerTo(facts, policies[when], { time, elsewhere: networks[when].get(facts.cluster ?? '') ?? new Set() }).flows);
-  return PLACES.filter((_, index) => now![index]!.open && !then![index]!.open);
+type Lost = Pick<Impact, 'loses' | 'losesOutside'>;
+const NOTHING_LOST: Lost = { loses: [], losesOutside: false };
+
+/** Pods of one namespace, class and region share a NetworkPolicy, and are bound by what the strictest of them is. */
+const groupOf = ({ admission: { facts: { cluster, namespace, data } } }: Running) => [cluster, namespace.name, data?.classification, data?.sourceRegion].join('/');
+
+function lostFlows(policies: Change<PolicySet>, networks: Change<Networks>, group: readonly Running[], time: number): Lost {
+  const asked = group.flatMap((one) => [factsOf(one), ...(one.pod ? [withLabels(factsOf(one), ownLabels(one.pod))] : [])]).filter(({ data }) => data !== null);
+  const reach = (when: keyof Change<unknown>) => {
+    const answers = asked.map((facts) => answerTo(facts, policies[when], { time, elsewhere: networks[when].get(facts.cluster ?? '') ?? new Set() }));
+    return { regions: PLACES.filter((_, index) => answers.every(({ flows }) => flows[index]!.open)), anywhere: answers.every(({ anywhere }) => anywhere) };
+  };
+  const [now, then] = [reach('before'), reach('after')];
+  return { loses: now.regions.filter((region) => !then.regions.includes(region)), losesOutside: now.anywhere && !then.anywhere };
 }
 
-const ended = ({ decision }: Running) => decision?.state === 'Completed' || decision?.state === 'Failed';
+const ended = ({ decision, pod }: Running) => decision?.state === 'Completed' || decision?.state === 'Failed' || (pod !== undefined && isOver(pod));
+const changes = ({ before, after, action, loses, losesOutside, audited }: Impact) => before !== after || action.before !== action.after || losesOutside || loses.length + audited.length > 0;
 
 /** Pods that would change, by name. `now` in ms. */
-export function policyImpact(before: PolicySet, after: PolicySet, running: readonly Running[], now: number, networks: Change<Networks> = { before: NO_NETWORK, after: NO_NETWORK }): Impact[] {
+export function policyImpact(before: PolicySet, after: PolicySet, all: readonly Running[], now: number, networks: Change<Networks> = { before: NO_NETWORK, after: NO_NETWORK }): Impact[] {
+  const running = all.filter((one) => !ended(one));
   const losesNothing = haveSameFlows(before, after) && networks.before === networks.after;
+  const groups = losesNothing ? [] : [...new Set(running.map(groupOf))];
+  const lost = new Map(groups.map((key) => [key, lostFlows({ before, after }, networks, running.filter((one) => groupOf(one) === key), now)]));
   return running
-    .filter((one) => !ended(one))
-    .map((one) => {
-      const { facts } = one.admission;
-      const { object, workload } = facts;
-      const [was, becomes] = [verdictOn(before, one, now), verdictOn(after, one, now)];
-      const loses = losesNothing ? [] : lostFlows({ before, after }, networks, facts, now);
-      return { pod: `${object.namespace}/${object.name}`, workload: workload?.name ?? null, node: one.decision?.targetNode ?? null, before: was.light, after: becomes.light, loses, message: becomes.message };
+    .map((one): Impact => {
+      const { object, workload } = one.admission.facts;
+      const [was, becomes] = [judged(before, one, now), judged(after, one, now)];
+      return {
+        pod: `${object.namespace}/${object.name}`, workload: workload?.name ?? null, node: one.decision?.targetNode ?? null,
+        before: was.verdict.light, after: becomes.verdict.light, action: { before: actionOn(one, was, now), after: actionOn(one, becomes, now) },
+        ...(lost.get(groupOf(one)) ?? NOTHING_LOST), audited: newlyAudited(was.verdict, becomes.verdict), message: becomes.verdict.message,
+      };
     })
-    .filter((impact) => impact.before !== impact.after || impact.loses.length > 0)
+    .filter(changes)
     .toSorted((a, b) => (a.pod < b.pod ? -1 : 1));
 }

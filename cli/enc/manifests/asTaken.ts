@@ -1,0 +1,39 @@
+// Which changes of a policy set in force the validators would not take. Pure.
+import { hashOfJson } from '../../../chain/client/hashOfJson.js';
+import { missingApprovals } from '../../../policy/missingApprovals.js';
+import type { PolicySet } from '../../../policy/types.js';
+import { oneLine } from '../../bpci/table.js';
+
+const namesake = <T extends { name: string }>(list: readonly T[] | undefined, name: string) => list?.find((one) => one.name === name);
+
+/** Policies in force that would be changed or removed though an agreement requires them unchanged (ADR 3). */
+function pinned(before: PolicySet, wanted: PolicySet) {
+  return before.policies.flatMap((policy) => {
+    const agreement = before.agreements.find(({ state, spec }) => state === 'InForce' && spec.terms.requiredPolicies.includes(policy.name));
+    const then = namesake(wanted.policies, policy.name);
+    return !agreement || (then && hashOfJson(then.spec) === hashOfJson(policy.spec)) ? [] : [{ policy, agreement: agreement.name, change: then ? 'change' : 'remove' }];
+  });
+}
+
+/** One sentence for each change that is refused. */
+export const refusedChanges = (before: PolicySet, wanted: PolicySet): string[] =>
+  pinned(before, wanted).map(({ policy, agreement, change }) => `the cluster would refuse to ${change} BisoPolicy ${policy.name} (RequiredByAgreement): Agreement ${agreement} in force requires it unchanged, so have the parties agree on a successor first`);
+
+/** Policies that an agreement requires stay as they are. */
+export function withPinned(before: PolicySet, wanted: PolicySet): PolicySet {
+  const kept = pinned(before, wanted).map(({ policy }) => policy);
+  return { ...wanted, policies: [...wanted.policies.filter(({ name }) => !namesake(kept, name)), ...kept] };
+}
+
+/** An exception that lacks approvals is not taken, and leaves the version in force as it is. */
+export const withApproved = (before: PolicySet, wanted: PolicySet): PolicySet => ({
+  ...wanted,
+  exceptions: (wanted.exceptions ?? []).flatMap((one) => (missingApprovals(wanted, one.spec).length === 0 ? one : (namesake(before.exceptions, one.name) ?? []))),
+});
+
+/** Exceptions that change nothing, for whoever wonders why. */
+export const unapproved = (wanted: PolicySet, before?: PolicySet): string[] =>
+  (wanted.exceptions ?? []).flatMap((one) => {
+    const isEdit = (namesake(before?.exceptions, one.name) ?? one) !== one;
+    return missingApprovals(wanted, one.spec).map((why) => oneLine(`PolicyException ${one.name} does not count: ${why}${isEdit ? '; the version in force stays' : ''}`));
+  });
