@@ -1,12 +1,15 @@
 // kubectl enc test without --policies: by the policies of the chain, in the namespaces that the cluster has.
 import path from 'node:path';
-import { expect, it, vi } from 'vitest';
-import { aPolicySet, euOnly } from '../../policy/testing/builders.js';
+import { beforeEach, expect, it, vi } from 'vitest';
+import { anAgreement, anException, aNode, aPolicy, aPolicySet, aRule, euOnly } from '../../policy/testing/builders.js';
 import { runEnc } from './testing/runEnc.js';
 import { temporaryFolder } from './testing/temporaryFolder.js';
 import { addTestCommand } from './testCommand.js';
 
-vi.mock('./withChain.js', () => ({ withChain: (_flags: unknown, use: (chain: unknown) => unknown) => use({ client: { policySet: () => aPolicySet({ policies: [euOnly] }) } }) }));
+let set = aPolicySet();
+beforeEach(() => void (set = aPolicySet({ policies: [euOnly] })));
+const client = { policySet: () => set, listState: () => Promise.resolve([{ value: aNode('eu-1', { labels: { ssd: 'true' } }) }]) };
+vi.mock('./withChain.js', () => ({ withChain: (_flags: unknown, use: (chain: unknown) => unknown) => use({ client }) }));
 vi.mock('./config.js', async (original) => ({ ...(await original<object>()), kubeconfigFile: () => 'kubeconfig' }));
 vi.mock('./clusterReader.js', () => ({
   openCluster: () => ({ namespace: 'shop', get: (apiPath: string) => Promise.resolve(apiPath.endsWith('/shop') ? { metadata: { labels: { 'enc.metanode.io/enforced': 'true' } } } : { metadata: {} }) }),
@@ -27,4 +30,32 @@ it('asks about pods of a namespace that others have put under enforcement, whate
 
 it('refuses a policy whose kind is misspelt, rather than to pass over it', async () => {
   expect(await test(`${pod('web', 'shop')}apiVersion: enc.metanode.io/v1alpha1\nkind: BISOPolicy\nmetadata: { name: p }`)).toEqual({ exitCode: 2, text: expect.stringContaining('BISOPolicy p') as string });
+});
+
+const manifest = (kind: string, name: string, spec: object) => JSON.stringify({ apiVersion: 'enc.metanode.io/v1alpha1', kind, metadata: { name }, spec });
+const publicIn = (region: string) => pod('web', 'shop').replace('Restricted', 'Public').replace('region: US', `region: ${region}`);
+const requiring = (expression: string) => aPolicy('p', { regions: ['EU'], classifications: ['Public'], rules: [aRule({ requirement: { expression } })] });
+
+it('judges by the policy in force where an agreement keeps it from being changed', async () => {
+  const text = publicIn('EU') + manifest('BisoPolicy', 'p', requiring('pod.priority == 0').spec);
+  set = aPolicySet({ policies: [requiring('false')] });
+  expect(await test(text)).toEqual({ exitCode: 0, text: expect.stringContaining('pass') as string });
+  set = { ...set, agreements: [anAgreement('pay', { requiredPolicies: ['p'] })] };
+  expect(await test(text)).toEqual({ exitCode: 1, text: expect.stringMatching(/^1 of 1 would be refused; the cluster would refuse to change BisoPolicy p .*Agreement pay/) as string });
+});
+
+it('judges by the exception in force where its edit lacks approvals', async () => {
+  const exception = anException('pass', { targets: [{ kind: 'BisoPolicy', name: 'p', rules: ['rule'] }], scope: { namespaces: ['shop'] }, expiresAt: '2999-01-01T00:00:00Z' });
+  const policy = requiring('false');
+  set = aPolicySet({ policies: [{ ...policy, spec: { ...policy.spec, exceptionApproval: { required: 1, approvers: [{ name: 'dpo', publicKey: 'aa' }] } } }], exceptions: [exception] });
+  expect(await test(publicIn('EU') + manifest('PolicyException', 'pass', { ...exception.spec, approvals: [] }))).toEqual({ exitCode: 0, text: expect.stringMatching(/the version in force stays$/) as string });
+});
+
+it.each([
+  ['one suits it', 'EU', '"ssd" in node.labels', /^(?!.*warning)/s],
+  ['none suits it', 'EU', '"hsm" in node.labels', /warning: it would be let in, and then wait, for no committed node is allowed: .*p\/rule/],
+  ['none is where it wants to be', 'US', 'true', /warning: .*no committed node is in a region that it is pinned to/],
+])('asks the committed nodes: %s', async (_name, region, expression, says) => {
+  set = aPolicySet({ policies: [requiring(expression)] });
+  expect(await test(publicIn(region))).toEqual({ exitCode: 0, text: expect.stringMatching(says) as string });
 });

@@ -176,6 +176,20 @@ spec:
     expect(JSON.parse(await printed('json'))).toMatchObject([{ decision: 'allow', skipped: expect.any(String) as string }, { decision: 'allow' }]);
   });
 
+  it('shows that also when it skips everything', async () => {
+    const free = file('only-skipped.yaml', `${pod('  hostNetwork: true\n')}---\napiVersion: v1\nkind: Namespace\nmetadata: { name: default }`);
+    expect(await test(free, '--policies', sovereignty)).toMatchObject({ exitCode: 2, printed: expect.stringMatching(/^skip .*warning: refused unless/ms) as string });
+  });
+
+  it('asks as the controller that makes the pods, and warns where it does not know who asks', async () => {
+    const byReplicaSet = policy('request.user == "system:serviceaccount:kube-system:replicaset-controller"');
+    const made = (kind: string) => test(file('user.yaml', template(kind, `{ template: ${podTemplate.replace('region: US', 'region: EU')} }`)), '--policies', byReplicaSet);
+    expect(await made('Deployment')).toMatchObject({ exitCode: 0, printed: expect.not.stringContaining('warning') as string });
+    expect(await made('Job')).toMatchObject({ exitCode: 1 });
+    expect((await test(inside, '--policies', byReplicaSet)).printed).toContain('warning: a policy reads request.user: who would create it is not known');
+    expect(await test(file('user.yaml', workload()), '--policies', byReplicaSet)).toMatchObject({ exitCode: 0, printed: expect.stringContaining('who applies it is judged too') as string });
+  });
+
   it('warns of what would be let in and then placed nowhere', async () => {
     const everywhere = pod().replace('region: EU', 'region: Global').replace('  nodeSelector: { topology.kubernetes.io/region: US }\n', '');
     const { exitCode, printed } = await test(file('global.yaml', everywhere), '--policies', policy('pod.cpuMillis < 1000'));

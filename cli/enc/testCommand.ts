@@ -1,13 +1,13 @@
 // kubectl enc test: would these manifests be let in? Asked of the policies of a folder, or of those in force, without admitting anything.
 import { type Command, InvalidArgumentError } from 'commander';
-import { missingApprovals } from '../../policy/missingApprovals.js';
-import type { PolicySet } from '../../policy/types.js';
+import { stateKeys, type NodeRecord } from '../../chain/types.js';
+import type { NodeFacts, PolicySet } from '../../policy/types.js';
 import { CliError } from '../bpci/cliError.js';
 import { utcTime } from '../bpci/flags.js';
-import { oneLine } from '../bpci/table.js';
 import { inputName } from '../readInput.js';
 import { openCluster } from './clusterReader.js';
 import { kubeconfigFile } from './config.js';
+import { refusedChanges, unapproved, withApproved, withPinned } from './manifests/asTaken.js';
 import { clusterDefaultsOf } from './manifests/clusterDefaults.js';
 import { judge, type Judged } from './manifests/judge.js';
 import { isPolicy, policiesOf } from './manifests/policiesOf.js';
@@ -39,15 +39,22 @@ export function addTestCommand(program: Command, print: Print): void {
     .option('-o, --output <format>', FORMATS.join(', '), format, 'table');
   clusterOptions(chainOptions(command)).action(async (files: string[], flags: Flags) => {
     const manifests = readManifests('FILE', files);
-    const set = policiesOf(flags.policies ? [...readPolicies(flags.policies), ...manifests] : manifests, flags.policies ? undefined : await inForce(flags));
-    const judged = judgeAll(manifests, set, flags, flags.policies ? without(flags) : await surroundingsOf(manifests, flags));
+    const chain = flags.policies ? undefined : await inForce(flags);
+    const wanted = policiesOf([...(flags.policies ? readPolicies(flags.policies) : []), ...manifests], chain?.set);
+    const set = chain ? withApproved(chain.set, withPinned(chain.set, wanted)) : wanted;
+    const judged = judgeAll(manifests, set, flags, chain ? await surroundingsOf(manifests, flags) : without(flags), chain?.nodes);
+    if (judged.length > 0) print(report(judged, flags.output));
     const asked = judged.filter(({ skipped }) => !skipped).length;
     if (asked === 0) throw new CliError(`${files.map(inputName).join(', ')}: no pod, nothing with a pod template and no Workload of an enforced namespace is in there`);
-    print(report(judged, flags.output));
-    if (flags.output === 'table') for (const line of unapproved(set)) print(line);
-    const refused = judged.filter(({ verdict }) => verdict.decision === 'refuse').length;
-    if (refused > 0) throw new CliError(`${refused} of ${asked} would be refused`, 1);
+    if (flags.output === 'table') for (const line of unapproved({ ...wanted, policies: set.policies }, chain?.set)) print(line);
+    const against = [...refusedOf(judged, asked), ...(chain ? refusedChanges(chain.set, wanted) : [])];
+    if (against.length > 0) throw new CliError(against.join('; '), 1);
   });
+}
+
+function refusedOf(judged: readonly Judged[], asked: number): string[] {
+  const refused = judged.filter(({ verdict }) => verdict.decision === 'refuse').length;
+  return refused > 0 ? [`${refused} of ${asked} would be refused`] : [];
 }
 
 /** Without any, everything would pass. */
@@ -64,20 +71,17 @@ interface Surroundings {
   labels: ReadonlyMap<string, Record<string, string>>;
 }
 
-function judgeAll(manifests: readonly Manifest[], set: PolicySet, { at = Date.now() }: Flags, { namespace, labels }: Surroundings): Judged[] {
+function judgeAll(manifests: readonly Manifest[], set: PolicySet, { at = Date.now() }: Flags, { namespace, labels }: Surroundings, committed?: readonly NodeFacts[]): Judged[] {
   const own = namespacesOf(manifests);
   const nodes = nodesOf(manifests);
   // Applying leaves the labels that others gave a namespace.
   const namespaceLabels = (name: string) => (own.has(name) || labels.has(name) ? { ...labels.get(name), ...own.get(name) } : undefined);
   const asked = questionsOf(manifests, { set, namespace, namespaceLabels, defaults: clusterDefaultsOf(manifests, namespace), now: at });
-  return asked.map((question) => judge(set, question, nodes));
+  return asked.map((question) => judge(set, question, nodes, committed));
 }
 
-const inForce = (flags: Flags): Promise<PolicySet> => withChain(flags, ({ client }) => Promise.resolve(client.policySet())).catch(withoutChain);
-
-/** Exceptions that change nothing, for whoever wonders why. */
-const unapproved = (set: PolicySet): string[] =>
-  (set.exceptions ?? []).flatMap(({ name, spec }) => missingApprovals(set, spec).map((why) => oneLine(`PolicyException ${name} does not count: ${why}`)));
+const inForce = (flags: Flags): Promise<{ set: PolicySet; nodes: NodeFacts[] }> =>
+  withChain(flags, async ({ client }) => ({ set: client.policySet(), nodes: (await client.listState<NodeRecord>(stateKeys.node(''))).map(({ value }) => value) })).catch(withoutChain);
 
 /** Who has named none may have none. */
 function withoutChain(cause: unknown): never {

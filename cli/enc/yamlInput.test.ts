@@ -11,6 +11,8 @@ describe('yamlDocuments', () => {
     ['every document that holds something', '---\na: 1\n---\n# a comment alone\n---\nb: 2\n', [{ a: 1 }, { b: 2 }]],
     ['line ends of Windows', 'a: 1\r\nb: |\r\n  x\r\n', [{ a: 1, b: 'x\n' }]],
     ['JSON', '{"a": [1]}', [{ a: [1] }]],
+    ['JSON objects that follow one another', '{"a": "\\"}{"}{"b": [{}, {}]}\n{\n  "c": 3\n}\n', [{ a: '"}{' }, { b: [{}, {}] }, { c: 3 }]],
+    ['YAML after JSON', '{"a": 1}\n---\nb: x}{y', [{ a: 1 }, { b: 'x}{y' }]],
     ['merged maps, as the API server gets them', 'base: &base { privileged: true }\nown: { <<: *base, name: a }', [{ base: { privileged: true }, own: { privileged: true, name: 'a' } }]],
     ['yes and no as kubectl does, and no more of YAML 1.1', 'a: [yes, Off, N, "no", not, 12:30, 2026-01-01T00:00:00Z]', [{ a: [true, false, false, 'no', 'not', '12:30', '2026-01-01T00:00:00Z'] }]],
     ['the last of a key that is there twice, as charts render labels', 'a: 1\na: 2', [{ a: 2 }]],

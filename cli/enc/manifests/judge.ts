@@ -27,11 +27,22 @@ function placedNowhere(set: PolicySet, { facts }: Asked): string[] {
   return verdicts.some(({ decision }) => decision === 'allow') ? [] : [`it would be let in, and then wait, for no region is allowed: ${verdicts[0]!.message}`];
 }
 
-export function judge(set: PolicySet, asked: Asked, nodes: readonly NodeFacts[]): Judged {
+/** Only a warning, for a node that suits it may yet be committed. */
+function onNoNode(set: PolicySet, asked: Asked, committed: readonly NodeFacts[]): string[] {
+  if (!asked.facts.pod || committed.length === 0) return [];
+  const verdict = onNodes(set, asked, committed);
+  if (verdict?.decision === 'allow') return [];
+  return [`it would be let in, and then wait, for no committed node is ${verdict ? `allowed: ${verdict.message}` : 'in a region that it is pinned to'}`];
+}
+
+/** `nodes`: of the files. `committed`: of the chain, asked where the files have none for it. */
+export function judge(set: PolicySet, asked: Asked, nodes: readonly NodeFacts[], committed: readonly NodeFacts[] = []): Judged {
   const verdict = evaluate(set, asked.facts);
   const { facts: _facts, warnings, ...about } = asked;
   const told = (one: Verdict, more: string[] = []): Judged => ({ ...about, verdict: { ...one, warnings: [...one.warnings, ...more, ...warnings] } });
   if (verdict.decision === 'refuse') return told(verdict);
   const placed = onNodes(set, asked, nodes);
-  return placed ? told(placed) : told(verdict, placedNowhere(set, asked));
+  if (placed) return told(placed);
+  const nowhere = placedNowhere(set, asked);
+  return told(verdict, nowhere.length > 0 ? nowhere : onNoNode(set, asked, committed));
 }

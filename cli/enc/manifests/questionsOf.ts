@@ -40,9 +40,10 @@ export interface Surroundings {
 }
 
 const NAME_LABEL = 'kubernetes.io/metadata.name';
-const TEMPLATED: readonly string[] = ['Deployment', 'StatefulSet', 'DaemonSet', 'ReplicaSet', 'ReplicationController', 'Job', 'CronJob'];
+/** Kinds with a pod template, and the controller of Kubernetes that creates their pods. */
+const MAKERS: Readonly<Record<string, string>> = { Deployment: 'replicaset', StatefulSet: 'statefulset', DaemonSet: 'daemon-set', ReplicaSet: 'replicaset', ReplicationController: 'replication', Job: 'job', CronJob: 'job' };
 /** Groups of other projects have a dot. */
-const isTemplated = ({ apiVersion, kind }: Manifest) => TEMPLATED.includes(kind) && !apiVersion.includes('.');
+const isTemplated = ({ apiVersion, kind }: Manifest) => Object.hasOwn(MAKERS, kind) && !apiVersion.includes('.');
 const isWorkload = (manifest: Manifest) => isKind(manifest, GROUP, 'Workload');
 
 /** The pod that an object makes, also one of another project that has a template where a Deployment has; undefined when it makes none. */
@@ -99,9 +100,24 @@ function outside(pod: PodLike, namespace: string): Pick<Asked, 'skipped' | 'warn
   return { skipped: `namespace ${namespace} has not the labels by which an EncCluster enforces it`, warnings };
 }
 
-function unknownPriority({ policies, rules }: PolicySet, { spec }: PodLike): string[] {
+function isRead({ policies, rules }: PolicySet, variable: string): boolean {
   const expressions = [...policies.flatMap((policy) => policy.spec.rules.map(({ requirement }) => requirement.expression)), ...rules.map((rule) => rule.spec.conditions?.expression)];
-  return expressions.some((text) => text?.includes('pod.priority')) ? [`PriorityClass ${String(spec?.priorityClassName)} is not among the files, so its priority counts as 0`] : [];
+  return expressions.some((text) => text?.includes(variable));
+}
+
+const unknownPriority = (set: PolicySet, { spec }: PodLike): string[] =>
+  isRead(set, 'pod.priority') ? [`PriorityClass ${String(spec?.priorityClassName)} is not among the files, so its priority counts as 0`] : [];
+
+/** Who creates its pods; '' where that is not known. */
+function userOf(manifest: Manifest): string {
+  const maker = isWorkload(manifest) ? MAKERS['Deployment'] : isTemplated(manifest) ? MAKERS[manifest.kind] : undefined;
+  return maker === undefined ? '' : `system:serviceaccount:kube-system:${maker}-controller`;
+}
+
+function unknownUser(set: PolicySet, manifest: Manifest): string[] {
+  if (isTemplated(manifest) || !isRead(set, 'request.user')) return [];
+  const unknown = isWorkload(manifest) ? 'it counts as the controller that makes its pods, but who applies it is judged too' : 'who would create it is not known, so it counts as ""';
+  return [`a policy reads request.user: ${unknown}; kubectl apply --dry-run=server asks as you`];
 }
 
 function questionOf(manifest: Manifest, given: PodLike, { set, namespace: fallback, namespaceLabels, defaults, now }: Surroundings): Asked | [] {
@@ -112,7 +128,7 @@ function questionOf(manifest: Manifest, given: PodLike, { set, namespace: fallba
   const cluster = clusterOf(set, { name: namespace, labels }, known !== undefined);
   const object = { kind, namespace, name };
   const asked = {
-    operation: 'CREATE', time: now, requestUid: 'test', user: '', cluster, namespace: { name: namespace, labels },
+    operation: 'CREATE', time: now, requestUid: 'test', user: userOf(manifest), cluster, namespace: { name: namespace, labels },
     object: { ...object, uid: '', specHash: '' }, workload: isWorkload(manifest) ? { name, uid: '' } : null,
   };
   if (cluster === null) {
@@ -127,7 +143,7 @@ function questionOf(manifest: Manifest, given: PodLike, { set, namespace: fallba
   const { data, guards } = dataFactsFrom(pod);
   const marks = [...operatorsMarks({ user: 'you', object: given, oldObject: null }, { operatorUser: 'the operator' }), ...(set.clusters.length > 0 && known ? foreignCluster(given, cluster) : [])];
   const facts = { ...asked, data, pod: read.pod, guards: [...guardsOf(manifest, set, now), ...creationGuards(pod), ...marks, ...guards, ...read.guards] };
-  return { file, object, facts, warnings: priority === undefined ? unknownPriority(set, given) : [] };
+  return { file, object, facts, warnings: [...(priority === undefined ? unknownPriority(set, given) : []), ...unknownUser(set, manifest)] };
 }
 
 /** Objects that make no pods, and those of the control plane's namespaces, are left out. */
