@@ -25,16 +25,16 @@ export function controllerNamed(text: string): { kind: string; name: string } | 
   return kind === undefined ? undefined : { kind, name: name.join('/') };
 }
 
-/** What selects its pods, as the API takes it. Throws CliError when the cluster has no such controller. */
-export async function podSelectorOf(cluster: ClusterReader, controller: ObjectName): Promise<string> {
+/** What selects its pods, as the API takes it, and how many it wants where it says so. Throws CliError when the cluster has no such controller. */
+export async function readController(cluster: ClusterReader, controller: ObjectName): Promise<{ selector: string; replicas?: number | undefined }> {
   const { api, words } = CONTROLLERS[controller.kind]!;
   const collection = (plural: string) => `/apis/${api}/namespaces/${encodeURIComponent(controller.namespace!)}/${plural}`;
-  const found = await cluster.get<{ metadata: { uid: string }; spec: { selector: LabelSelector } }>(`${collection(words[0]!)}/${encodeURIComponent(controller.name)}`);
+  const found = await cluster.get<{ metadata: { uid: string }; spec: { selector: LabelSelector; replicas?: number } }>(`${collection(words[0]!)}/${encodeURIComponent(controller.name)}`);
   if (!found) throw new CliError(`there is no ${showObject(controller)} in the cluster ${cluster.server}`, 1);
-  if (controller.kind !== 'CronJob') return selectorText(found.spec.selector);
+  if (controller.kind !== 'CronJob') return { selector: selectorText(found.spec.selector), replicas: found.spec.replicas };
   const jobs = await cluster.get<{ items: { metadata: { name: string; ownerReferences?: { uid: string }[] } }[] }>(collection('jobs'));
   const own = (jobs?.items ?? []).filter(({ metadata: { ownerReferences = [] } }) => ownerReferences.some(({ uid }) => uid === found.metadata.uid));
-  return selectorText({ matchExpressions: [{ key: 'batch.kubernetes.io/job-name', operator: 'In', values: own.map(({ metadata }) => metadata.name) }] });
+  return { selector: selectorText({ matchExpressions: [{ key: 'batch.kubernetes.io/job-name', operator: 'In', values: own.map(({ metadata }) => metadata.name) }] }) };
 }
 
 function selectorText({ matchLabels = {}, matchExpressions = [] }: LabelSelector): string {

@@ -1,4 +1,4 @@
-import { describe, expect, it, vi } from 'vitest';
+import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { ChainError } from '../../chain/client/chainError.js';
 import { stateKeys } from '../../chain/types.js';
 import { podFactsFrom } from '../../policy/pod/podFacts.js';
@@ -21,6 +21,12 @@ const [workload, placedPod, refusedPod, waitingPod, refusedBefore, refusedElsewh
   testFacts(7, { code: 'NotPermitted', reason: 'account evil has role node-operator', object: { kind: 'Pod', namespace: 'shop', name: 'cart-a', uid: 'other' }, details: undefined }),
 ]);
 const byName: Record<string, ReceiptBundle[]> = { 'Workload/cart': [workload!], 'Pod/cart-a': [strangers!, placedPod!], 'Pod/cart-c': [waitingPod!], 'Pod/cart-f': [admittedPod!] };
+const creation = (index: number, name: string, uid: string, decision: 'allow' | 'refuse') =>
+  testFacts(index, { object: { kind: 'Pod', namespace: 'shop', name, uid }, code: 'RefusedByPolicy', outcome: decision === 'allow' ? 'allowed' : 'refused', details: { ...refusal, light: 'Green', operation: 'CREATE', decision } });
+byName['Pod/bare'] = testBundles(validators, [creation(0, 'bare', 'second', 'refuse'), creation(1, 'bare', 'p', 'allow')]);
+byName['Pod/live'] = testBundles(validators, [creation(0, 'live', 'second', 'refuse'), creation(1, 'live', 'unplaced', 'allow')]);
+byName['Pod/gone'] = testBundles(validators, [creation(0, 'gone', 'second', 'refuse'), creation(1, 'gone', 'released', 'allow')]);
+byName['Pod/web-5d-x7k2p'] = testBundles(validators, [testFacts(0, { operationType: 'reconcile.report', outcome: 'applied', code: 'Reconciled', details: { actions: ['removed it from us-1'] } })]);
 const states: Record<string, unknown> = { [stateKeys.decision('p')]: { targetNode: 'eu-1', height: 7, state: 'Running', policyHeight: 5, explanation: { message: 'placed on eu-1 (score 1)', nodes: [] } } };
 const pinned = podFactsFrom({ spec: { nodeSelector: { 'topology.kubernetes.io/region': 'EU' } } });
 states[stateKeys.decision('other')] = { targetNode: 'us-1', height: 7, state: 'Running', policyHeight: 5, explanation: { message: 'placed on us-1', nodes: [] } };
@@ -38,6 +44,9 @@ const chain = {
 vi.mock('./withChain.js', () => ({ withChain: (_flags: unknown, use: (chain: unknown) => unknown) => use(chain) }));
 
 const asked: string[] = [];
+/** Answers of the cluster for one test, by a part of the path. */
+let more: Record<string, unknown> = {};
+beforeEach(() => void (more = {}));
 const event = (name: string, message: string) => ({ involvedObject: { kind: 'ReplicaSet', name }, reason: 'FailedCreate', message, lastTimestamp: '2026-01-01T00:00:00Z' });
 vi.mock('./config.js', async (original) => ({ ...(await original<object>()), kubeconfigFile: () => 'kubeconfig' }));
 vi.mock('./clusterReader.js', () => ({
@@ -45,11 +54,14 @@ vi.mock('./clusterReader.js', () => ({
     namespace: 'shop',
     get: (apiPath: string) => {
       asked.push(apiPath);
+      const given = Object.entries(more).find(([part]) => apiPath.includes(part));
+      if (given) return Promise.resolve(given[1]);
       if (apiPath.includes('/apis/apps/v1/')) return Promise.resolve(apiPath.endsWith('/deployments/cart') ? { spec: { selector: { matchLabels: { app: 'cart' }, matchExpressions: [{ key: 'tier', operator: 'In', values: ['a', 'b'] }] } } } : undefined);
-      if (apiPath.endsWith('/pods/cart-f')) return Promise.resolve({ status: { conditions: [{ type: 'PodScheduled', status: 'False', message: 'there is no PersistentVolumeClaim data' }] } });
+      if (apiPath.endsWith('/pods/cart-f')) return Promise.resolve({ metadata: { uid: 'f' }, status: { conditions: [{ type: 'PodScheduled', status: 'False', message: 'there is no PersistentVolumeClaim data' }] } });
       if (apiPath.endsWith('/cronjobs/nightly')) return Promise.resolve({ metadata: { uid: 'cj' }, spec: {} });
       if (apiPath.endsWith('/jobs')) return Promise.resolve({ items: ['cj', 'other'].map((uid) => ({ metadata: { name: `of-${uid}`, ownerReferences: [{ uid }] } })) });
-      if (apiPath.includes('/pods?')) return Promise.resolve({ items: [{ metadata: { name: 'cart-a' } }] });
+      if (apiPath.includes('/pods/')) return Promise.resolve(undefined);
+      if (apiPath.includes('/pods?')) return Promise.resolve({ items: [{ metadata: { name: 'cart-a', uid: 'p' } }] });
       const other = event('cart-admin-6f', `receipt ${testFacts(5).receiptId}`);
       const own = event('cart-5d', `admission webhook denied the request: … (receipt ${testFacts(2).receiptId})`);
       const before = { ...event('cart-5d', `admission webhook denied the request: … (receipt ${testFacts(4).receiptId})`), lastTimestamp: '2025-12-31T00:00:00Z' };
@@ -92,6 +104,39 @@ describe('kubectl enc explain', () => {
   it('explains the pods of a CronJob\'s Jobs', async () => {
     expect((await explain('cronjob/nightly')).text).toMatch(/^Pod shop\/cart-a is Running/);
     expect(asked).toContain(`/api/v1/namespaces/shop/pods?labelSelector=${encodeURIComponent('batch.kubernetes.io/job-name in (of-cj)')}`);
+  });
+
+  it.each([
+    ['is placed', 'bare', /^Pod shop\/bare is Running .*^verdict +allow.*^later verdict +refuse, Green \(CREATE of another pod of this name/ms],
+    ['exists', 'live', /^Pod shop\/live: allowed .*^later verdict/ms],
+    ['was asked for last, where none is left', 'gone', /^Pod shop\/gone was refused/],
+  ])('of pods of one name, explains the one that %s', async (_name, pod, says) => {
+    more = { '/pods/live': { metadata: { uid: 'unplaced' } } };
+    expect((await explain(`pod/${pod}`)).text).toMatch(says);
+  });
+
+  const web = (replicas: number, pods: object[], events: object[]) => ({ '/deployments/web': { spec: { selector: {}, replicas } }, '/pods?': { items: pods }, FailedCreate: { items: events } });
+  const quota = event('web-5d', 'exceeded quota: few');
+  const madeAt = (creationTimestamp: string) => ({ metadata: { name: 'cart-a', uid: 'p', creationTimestamp } });
+  it.each<[string, typeof more, RegExp]>([
+    ['a quota refuses its pods', web(1, [], [quota]), /^Deployment shop\/web could not make a pod at 2026-01-01T00:00:00Z; its cluster says: exceeded quota: few$/],
+    ['a quota holds up its rollout', web(1, [madeAt('2025-01-01T00:00:00Z')], [quota]), /^Deployment shop\/web could not make a pod/],
+    ['it has made its pods since', web(1, [madeAt('2026-01-02T00:00:00Z')], [quota]), /^Pod shop\/cart-a is Running/],
+    ['it wants none', web(0, [], [quota]), /^Deployment shop\/web is scaled to 0 replicas$/],
+    ['nothing is known', web(1, [], []), /^Deployment shop\/web has no pods, and no event says why$/],
+  ])('says of a Deployment that %s', async (_name, answers, says) => {
+    more = answers;
+    expect(await explain('deploy/web')).toEqual({ exitCode: 0, text: expect.stringMatching(says) as string });
+  });
+
+  it('explains the pods that were moved and are gone', async () => {
+    more = { ...web(1, [madeAt('')], []), Migrated: { items: ['web-5d-x7k2p', 'web-admin-5d-x7k2p'].map((name) => ({ involvedObject: { kind: 'Pod', name } })) } };
+    expect(JSON.parse((await explain('deploy/web', '-o', 'json')).text)).toMatchObject([{ object: 'Pod shop/cart-a' }, { object: 'Pod shop/web-5d-x7k2p', enforcement: { action: 'removed it from us-1' } }]);
+  });
+
+  it('asks only whether the namespace is enforced, of pods without a receipt', async () => {
+    more = web(1, [{ metadata: { name: 'free' } }], []);
+    expect(await explain('deploy/web')).toEqual({ exitCode: 1, text: 'the chain has no receipt about the pods of Deployment shop/web; is its namespace enforced?' });
   });
 
   it.each<[string, string, number, RegExp]>([

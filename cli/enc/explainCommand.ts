@@ -3,27 +3,28 @@ import type { Command } from 'commander';
 import { LABELS } from '../../api/labels.js';
 import { ChainError } from '../../chain/client/chainError.js';
 import { stateKeys, type AdmissionRecord, type NodeRecord, type SchedulingDecision, type WaitingRecord } from '../../chain/types.js';
+import type { Pod } from '../../kube/kubeObject.js';
 import { ownLabel } from '../../policy/placement/ownLabel.js';
 import { pinCure } from '../../policy/placement/pinCure.js';
 import { CliError } from '../bpci/cliError.js';
 import { openCluster, type ClusterReader } from './clusterReader.js';
 import { kubeconfigFile } from './config.js';
-import { controllerNamed, CONTROLLER_WORDS, podSelectorOf } from './controllers.js';
+import { controllerNamed, CONTROLLER_WORDS, readController } from './controllers.js';
 import { explain, explanationText, type Explanation, type Known } from './explanation.js';
 import { showObject, type ObjectName } from './objectKinds.js';
 import { objectNamed } from './objectNamed.js';
 import { chainOptions, clusterOptions, outputOption, type CommonFlags, type Print } from './options.js';
+import { podEventsOf, type PodEvents } from './podEvents.js';
 import { mustVerify, receiptsAbout, type ReadReceipt } from './readReceipts.js';
 import { refusedByLedger } from './replayVerdict.js';
 import { withChain, type OpenChain } from './withChain.js';
 
 const MAX_RECEIPTS = 100;
-const MAX_REFUSED = 5;
 
 export function addExplainCommand(program: Command, print: Print): void {
   const command = program
     .command('explain')
-    .description('why pods are where they are, or why they were refused: nodes, policies, certificate')
+    .description('why pods are where they are, why they were refused, or what was done to them: nodes, policies, certificate')
     .argument('<kind/name>', 'as pod/eu-payments-x, workload/eu-payments or deployment/web');
   outputOption(clusterOptions(chainOptions(command))).action(async (name: string, flags: CommonFlags) => {
     const controller = controllerNamed(name);
@@ -32,33 +33,48 @@ export function addExplainCommand(program: Command, print: Print): void {
       const own = controller ? [] : [await explainObject(chain, object, flags)];
       return controller || object.kind === 'Workload' ? [...own, ...(await explainPods(chain, object, flags))] : own;
     });
-    if (explanations.every(({ receipts }) => receipts.length === 0)) throw new CliError(`the chain has no receipt about ${showObject(object)}; is its name and namespace right, and is its namespace enforced?`, 1);
+    if (explanations.every(({ receipts, cluster }) => receipts.length === 0 && !cluster))
+      throw new CliError(`the chain has no receipt about ${controller ? `the pods of ${showObject(object)};` : `${showObject(object)}; is its name and namespace right, and`} is its namespace enforced?`, 1);
     print(flags.output === 'json' ? JSON.stringify(explanations, null, 2) : explanations.map(explanationText).join('\n\n'));
   });
 }
 
-async function explainObject(chain: OpenChain, object: ObjectName, flags: CommonFlags): Promise<Explanation> {
+/** `listed`: the pod, where it was read already. */
+async function explainObject(chain: OpenChain, object: ObjectName, flags: CommonFlags, listed?: Pod): Promise<Explanation> {
   const receipts = await receiptsAbout(chain, object, MAX_RECEIPTS);
-  if (object.kind !== 'Pod') return explain({ object, receipts });
-  const placement = await placementOf(chain, receipts);
-  const pending = receipts.length === 0 || placement.decision || placement.waiting ? undefined : await pendingOf(object, flags);
-  return explain({ object, receipts, ...placement, pending });
+  if (object.kind !== 'Pod' || receipts.length === 0) return explain({ object, receipts });
+  const pod = listed ?? (await livePod(object, flags));
+  // A pod whose volume is not there is not brought before the chain.
+  const pending = pod?.status?.conditions?.find(({ type, status }) => type === 'PodScheduled' && status === 'False')?.message;
+  return explain({ object, receipts, ...(await placementOf(chain, uidsOf(receipts, pod))), pending });
 }
 
-/** A pod whose volume is not there is not brought before the chain. Without a cluster, the receipts have to do. */
-async function pendingOf({ namespace, name }: ObjectName, flags: CommonFlags): Promise<string | undefined> {
-  const read = async () => clusterOf(flags).get<{ status?: { conditions?: { type: string; status: string; message?: string }[] } }>(`/api/v1/namespaces/${namespace}/pods/${name}`);
-  const pod = await read().catch(() => undefined);
-  return pod?.status?.conditions?.find(({ type, status }) => type === 'PodScheduled' && status === 'False')?.message;
+/** Without a cluster, the receipts have to do. */
+function livePod({ namespace, name }: ObjectName, flags: CommonFlags): Promise<Pod | undefined> {
+  const read = async () => clusterOf(flags).get<Pod>(`/api/v1/namespaces/${namespace}/pods/${name}`);
+  return read().catch(() => undefined);
 }
 
-/** Names are used again by later pods: the newest receipt tells which pod is meant, unless the ledger refused what it is of, for then anybody may have named any pod. */
-async function placementOf({ client }: OpenChain, receipts: readonly ReadReceipt[]): Promise<Pick<Known, 'decision' | 'waiting' | 'cure'>> {
-  const uid = receipts.map(({ statement }) => statement.predicate).find((predicate) => predicate.object?.uid && !refusedByLedger(predicate))?.object?.uid;
-  if (uid === undefined) return {};
-  const [{ value: decision }, { value: waiting }] = await Promise.all([client.getState<SchedulingDecision>(stateKeys.decision(uid)), client.getState<WaitingRecord>(stateKeys.waiting(uid))]);
-  const cure = waiting && !decision ? await cureOf(client, uid) : undefined;
-  return { ...(decision ? { decision } : {}), ...(waiting ? { waiting } : {}), ...(cure === undefined ? {} : { cure }) };
+/**
+ * Names are used again, also by pods that are never made. Meant is the one that exists, else one of those that were let in, newest first, else the newest.
+ * In what the ledger refused, anybody may have named any pod.
+ */
+function uidsOf(receipts: readonly ReadReceipt[], pod: Pod | undefined): string[] {
+  if (pod) return [pod.metadata.uid];
+  const named = receipts.map(({ statement }) => statement.predicate).filter((predicate) => predicate.object?.uid && !refusedByLedger(predicate));
+  return [...new Set(named.filter(({ outcome }, at) => at === 0 || outcome !== 'refused').map(({ object }) => object!.uid!))];
+}
+
+/** Of the first that is placed or waits. */
+async function placementOf({ client }: OpenChain, uids: readonly string[]): Promise<Pick<Known, 'uid' | 'decision' | 'waiting' | 'cure'>> {
+  for (const uid of uids) {
+    const [{ value: decision }, { value: waiting }] = await Promise.all([client.getState<SchedulingDecision>(stateKeys.decision(uid)), client.getState<WaitingRecord>(stateKeys.waiting(uid))]);
+    if (decision) return { uid, decision };
+    if (!waiting) continue;
+    const cure = await cureOf(client, uid);
+    return { uid, waiting, ...(cure === undefined ? {} : { cure }) };
+  }
+  return { uid: uids[0] };
 }
 
 async function cureOf(client: OpenChain['client'], uid: string): Promise<string | undefined> {
@@ -66,17 +82,30 @@ async function cureOf(client: OpenChain['client'], uid: string): Promise<string 
   return admission?.facts.pod ? pinCure(admission.facts.pod, (part) => nodes.map(({ value: { labels } }) => ({ committed: labels[LABELS[part]], own: labels[ownLabel(LABELS[part])] }))) : undefined;
 }
 
-/** Pods of the workload or controller that exist, then those that were refused at creation, which only the cluster's events tell. */
+/** Pods of the workload or controller that exist, then those that were moved or refused at creation, which only the cluster's events tell. */
 async function explainPods(chain: OpenChain, owner: ObjectName, flags: CommonFlags): Promise<Explanation[]> {
   if (owner.kind === 'Workload' && kubeconfigFile(flags.kubeconfig) === undefined) return [];
   const cluster = clusterOf(flags);
-  const pods = await podsOf(cluster, owner);
-  const placed = await Promise.all(pods.map((name) => explainObject(chain, { kind: 'Pod', namespace: owner.namespace!, name }, flags)));
-  const receipts = await Promise.all((await refusedReceipts(cluster, owner)).map((id) => receiptIfThere(chain, id)));
+  const { pods, replicas } = await podsOf(cluster, owner);
+  const events = await podEventsOf(cluster, owner);
+  const byName = new Map(pods.map((pod) => [pod.metadata.name, pod]));
+  const names = new Set([...byName.keys(), ...events.moved]);
+  const placed = await Promise.all([...names].map((name) => explainObject(chain, { kind: 'Pod', namespace: owner.namespace!, name }, flags, byName.get(name))));
+  const receipts = await Promise.all(events.refused.map((id) => receiptIfThere(chain, id)));
   const refused = receipts.flat().map((receipt) => explain({ object: receipt.statement.predicate.object ?? { kind: 'Pod', name: '?' }, receipts: [receipt] }));
   // A controller tries again and again, each time with another name.
   const reasons = refused.map(({ verdict, object }) => JSON.stringify(verdict?.violations ?? object));
-  return [...placed, ...refused.filter((_, at) => reasons.indexOf(reasons[at]!) === at)];
+  const lack = lackOf(pods, replicas, events) ?? (pods.length + refused.length === 0 && owner.kind !== 'Workload' ? 'has no pods, and no event says why' : undefined);
+  const own: Explanation[] = lack === undefined ? [] : [{ object: showObject(owner), summary: `${showObject(owner)} ${lack}`, cluster: true, receipts: [] }];
+  return [...own, ...placed, ...refused.filter((_, at) => reasons.indexOf(reasons[at]!) === at)];
+}
+
+/** Why pods are missing that no verdict refused. An event outlasts its cause, so it counts only until another pod is made. */
+function lackOf(pods: readonly Pod[], replicas: number | undefined, { failure }: PodEvents): string | undefined {
+  if (replicas === 0) return 'is scaled to 0 replicas';
+  if (!failure) return undefined;
+  const isPast = pods.length >= (replicas ?? 0) && pods.some(({ metadata }) => (metadata.creationTimestamp ?? '') > failure.time);
+  return isPast ? undefined : `could not make a pod at ${failure.time}; its cluster says: ${failure.message}`;
 }
 
 /** An event can be ahead of the block with the receipt that it names, or older than what validators keep. */
@@ -95,26 +124,8 @@ function clusterOf({ kubeconfig }: CommonFlags): ClusterReader {
   return openCluster(file);
 }
 
-async function podsOf(cluster: ClusterReader, owner: ObjectName): Promise<string[]> {
-  const selector = owner.kind === 'Workload' ? `${LABELS.workload}=${owner.name}` : await podSelectorOf(cluster, owner);
-  const list = await cluster.get<{ items: { metadata: { name: string } }[] }>(`/api/v1/namespaces/${owner.namespace}/pods?labelSelector=${encodeURIComponent(selector)}`);
-  return (list?.items ?? []).map(({ metadata }) => metadata.name);
-}
-
-interface ClusterEvent {
-  involvedObject: { kind: string; name: string };
-  reason: string;
-  message?: string;
-  lastTimestamp?: string | null;
-}
-
-/** Ids of receipts that refusals of its pods name, newest first. */
-async function refusedReceipts(cluster: ClusterReader, { kind: owner, namespace, name }: ObjectName): Promise<string[]> {
-  const list = await cluster.get<{ items: ClusterEvent[] }>(`/api/v1/namespaces/${namespace}/events?fieldSelector=${encodeURIComponent('reason=FailedCreate')}`);
-  // A Deployment's ReplicaSets and a CronJob's Jobs have one more part in their names; web-admin-5d is not of web.
-  const made = owner === 'CronJob' ? 'Job' : 'ReplicaSet';
-  const own = (list?.items ?? []).filter(({ involvedObject: { kind, name: maker } }) => maker === name || (kind === made && maker.slice(0, maker.lastIndexOf('-')) === name));
-  const newestFirst = own.toSorted((a, b) => ((a.lastTimestamp ?? '') < (b.lastTimestamp ?? '') ? 1 : -1));
-  const ids = newestFirst.flatMap(({ message = '' }) => /receipt ([0-9a-f]{64})/.exec(message)?.[1] ?? []);
-  return [...new Set(ids)].slice(0, MAX_REFUSED);
+async function podsOf(cluster: ClusterReader, owner: ObjectName): Promise<{ pods: Pod[]; replicas: number | undefined }> {
+  const { selector, replicas } = owner.kind === 'Workload' ? { selector: `${LABELS.workload}=${owner.name}`, replicas: undefined } : await readController(cluster, owner);
+  const list = await cluster.get<{ items: Pod[] }>(`/api/v1/namespaces/${owner.namespace}/pods?labelSelector=${encodeURIComponent(selector)}`);
+  return { pods: list?.items ?? [], replicas };
 }

@@ -17,6 +17,7 @@ const verdict = (decision: 'allow' | 'refuse', more: object = {}) => ({
   outcome: decision === 'allow' ? 'allowed' : 'refused',
   details: { light: decision === 'allow' ? 'Yellow' : 'Red', decision, policyHeight: 5, operation: 'CREATE', user: 'u', violations: decision === 'refuse' ? [violation] : [], obligations: decision === 'allow' ? [{ type: 'notify', parameters: { to: 'dpo' }, rule: 'eu-us' }] : [], ...more },
 }) as Partial<OperationFacts>;
+const done = (action: string): Partial<OperationFacts> => ({ operationType: 'reconcile.report', outcome: 'applied', code: 'Reconciled', reason: 'BisoPolicy/tls/mutual: a label is missing', details: { actions: [action] } });
 const nodes = [{ node: 'eu-1', filter: '', reason: '', score: 700 }, { node: 'us-1', filter: 'policy', reason: 'sovereignty/stays', score: null }];
 const decision = { targetNode: 'eu-1', height: 7, state: 'Running', policyHeight: 5, explanation: { message: 'placed on eu-1 (score 700)', nodes } } as unknown as SchedulingDecision;
 const waiting = { height: 7, attempt: 3, explanation: { message: 'waiting: 2 EU nodes lack memory', nodes } } as unknown as WaitingRecord;
@@ -36,6 +37,17 @@ describe('explain', () => {
     ],
     ['why a pod waits', { receipts: read(verdict('allow')), waiting }, [/^Pod shop\/cart-0 is not placed: waiting: 2 EU nodes lack memory/, /waiting +.*\(attempt 3, block 7\)/]],
     ['the same when somebody was refused a change of it meanwhile', { receipts: read(verdict('refuse', { operation: 'UPDATE' }), verdict('allow')), waiting }, [/^Pod shop\/cart-0 is not placed/, /verdict +refuse, Red \(UPDATE/]],
+    [
+      'what was last done to a running pod, and by which policy',
+      { receipts: read(done('cut all connections'), done('let go of it'), verdict('allow')), decision },
+      [/^Pod shop\/cart-0 is Running .*; in block 7 the operator cut all connections\n/, /enforced +BisoPolicy\/tls\/mutual: a label is missing \(block 7\)/, /Reconciled +[0-9a-f]{64} +let go of it \(BisoPolicy\/tls\/mutual\)/],
+    ],
+    ['nothing of what was done to an earlier pod of its name', { receipts: read(verdict('allow'), { ...done('cut'), object: { ...object, uid: 'earlier' } }), uid: 'uid-0', decision }, [/decided in block 7\n/]],
+    [
+      'a refused exec apart from the verdict that let it in',
+      { receipts: read(verdict('refuse', { operation: 'CONNECT' }), verdict('allow')), uid: 'uid-0', decision },
+      [/^verdict +allow, Yellow \(CREATE/m, /^later verdict +refuse, Red \(CONNECT, block 7\): policy eu-only/m],
+    ],
     ['what came of anything else', { receipts: read({ operationType: 'node.commit', outcome: 'applied', code: 'Committed', reason: 'committed', details: undefined }) }, [/: applied \(Committed\) in block 7: committed/]],
     ['that nothing is known', { receipts: [] }, [/^the chain has no receipt about Pod shop\/cart-0$/]],
     ['that there is more', { receipts: read(...Array.from({ length: 10 }, () => verdict('allow'))) }, [/and 2 older/]],

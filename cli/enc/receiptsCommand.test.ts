@@ -53,6 +53,11 @@ describe('kubectl enc receipts', () => {
     for (const file of saved) expect(verifyReceipt(JSON.parse(readFileSync(path.join(folder, file), 'utf8')) as (typeof bundles)[0], trust).ok).toBe(true);
   });
 
+  it('tells what was done to a pod', async () => {
+    receiptsFor.mockResolvedValueOnce(testBundles(validators, [testFacts(0, { operationType: 'reconcile.report', outcome: 'applied', code: 'Reconciled', reason: 'BisoPolicy/p/r: why', details: { actions: ['cut it off'] } }), testFacts(1)]));
+    expect((await receipts('--for', 'pod/cart-0')).text).toMatch(/RECEIPT +ACTION\n.* cut it off \(BisoPolicy\/p\/r\)\n.*[0-9a-f]{64}$/);
+  });
+
   it('shows no receipt that does not verify', async () => {
     receiptsFor.mockResolvedValueOnce([forged]);
     expect(await receipts('--for', 'pod/cart-0')).toMatchObject({ exitCode: 1, text: expect.stringMatching(/does not verify/) as string });
