@@ -44,5 +44,12 @@ describe('openCluster', () => {
     expect(cluster.namespace).toBe('shop');
     await expect(cluster.get('/api')).rejects.toMatchObject({ exitCode: 2, message: expect.stringMatching(/127\.0\.0\.1:1 does not answer .*ECONNREFUSED/) as string });
   });
+  it('takes another context than the current one, or says which there are', () => {
+    const one = kubeconfigOf('https://127.0.0.1:1');
+    const config = { ...one, clusters: [...one.clusters, { name: 'd', cluster: { server: 'https://127.0.0.1:2' } }], contexts: [...one.contexts, { name: 'y', context: { cluster: 'd', user: 'u', namespace: 'lab' } }] };
+    const file = path.join(temporaryFolder({ config }), 'config');
+    expect(openCluster(file, 'y')).toMatchObject({ server: 'https://127.0.0.1:2', namespace: 'lab' });
+    expect(() => openCluster(file, 'z')).toThrow(/^--context z: .* has no such context; it has x, y$/);
+  });
   it('refuses to send credentials in the clear', () => expect(() => openCluster(fileOf('http://127.0.0.1:1'))).toThrow(/--kubeconfig .*http:\/\/127\.0\.0\.1:1 is not reached by https/));
 });

@@ -1,5 +1,6 @@
 // Reads objects of the Kubernetes API as plain JSON, or deletes one, through the user's kubeconfig.
 import path from 'node:path';
+import { parseDocument } from 'yaml';
 import { HttpsKubeApi } from '../../kube/kubeApi.js';
 import { readKubeconfig } from '../../kube/kubeconfig.js';
 import { KubeError } from '../../kube/kubeError.js';
@@ -17,9 +18,9 @@ export interface ClusterReader {
   remove(apiPath: string): Promise<void>;
 }
 
-/** Throws CliError. */
-export function openCluster(kubeconfig: string): ClusterReader {
-  const { access, api } = open(kubeconfig);
+/** `context`: in place of the current one. Throws CliError. */
+export function openCluster(kubeconfig: string, context?: string): ClusterReader {
+  const { access, api } = open(kubeconfig, context);
   /** undefined: 404. */
   async function orNothing<T>(asked: Promise<T>): Promise<T | undefined> {
     try {
@@ -40,9 +41,20 @@ export function openCluster(kubeconfig: string): ClusterReader {
   };
 }
 
-function open(kubeconfig: string) {
+/** The kubeconfig's text, with that context as its current one. Of a file that is no YAML, its reader says so. */
+function textOf(kubeconfig: string, context: string | undefined): string {
+  const text = readInput('--kubeconfig', kubeconfig);
+  const document = context === undefined ? undefined : parseDocument(text);
+  if (!document || document.errors.length > 0) return text;
+  const config = document.toJS() as { contexts?: { name?: string }[] } | null;
+  const names = Array.isArray(config?.contexts) ? config.contexts.map(({ name }) => name) : [];
+  if (!names.includes(context)) throw new CliError(`--context ${context}: ${kubeconfig} has no such context; it has ${names.join(', ') || 'none'}`);
+  return JSON.stringify({ ...config, 'current-context': context });
+}
+
+function open(kubeconfig: string, context: string | undefined) {
   try {
-    const access = readKubeconfig(readInput('--kubeconfig', kubeconfig), path.dirname(kubeconfig));
+    const access = readKubeconfig(textOf(kubeconfig, context), path.dirname(kubeconfig));
     return { access, api: new HttpsKubeApi(access) };
   } catch (cause) {
     if (!(cause instanceof KubeError)) throw cause;

@@ -1,7 +1,7 @@
 // Controllers of Kubernetes that make pods: the chain knows only the pods, and the cluster which these are.
 import { CliError } from '../bpci/cliError.js';
 import type { ClusterReader } from './clusterReader.js';
-import { showObject, type ObjectName } from './objectKinds.js';
+import { nameIn, showObject, type ObjectName } from './objectKinds.js';
 
 const CONTROLLERS: Readonly<Record<string, { api: string; words: readonly string[] }>> = {
   Deployment: { api: 'apps/v1', words: ['deployments', 'deployment', 'deploy'] },
@@ -18,11 +18,11 @@ interface LabelSelector {
   matchExpressions?: { key: string; operator: string; values?: string[] }[];
 }
 
-/** The controller that KIND/NAME means; undefined when it is another kind. */
+/** The controller that KIND/NAME or KIND.GROUP/NAME means; undefined when it is another kind. Throws CliError when the name is none. */
 export function controllerNamed(text: string): { kind: string; name: string } | undefined {
-  const [word = '', ...name] = text.split('/');
-  const kind = Object.keys(CONTROLLERS).find((one) => CONTROLLERS[one]!.words.includes(word.toLowerCase()));
-  return kind === undefined ? undefined : { kind, name: name.join('/') };
+  const word = text.split('/')[0]!.toLowerCase();
+  const found = Object.entries(CONTROLLERS).find(([, { api, words }]) => words.some((one) => word === one || word === `${one}.${api.split('/')[0]}`));
+  return found && { kind: found[0], name: nameIn(text) };
 }
 
 /** What selects its pods, as the API takes it, and how many it wants where it says so. Throws CliError when the cluster has no such controller. */

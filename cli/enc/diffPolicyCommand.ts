@@ -12,13 +12,12 @@ import { kubeconfigFile, type ChainFlags } from './config.js';
 import { refusedChanges, unapproved, withApproved } from './manifests/asTaken.js';
 import { isPolicy, policiesOf } from './manifests/policiesOf.js';
 import { readManifests, type Manifest } from './manifests/readManifests.js';
-import { chainOptions, kubeconfigOption, outputOption, type Output, type Print } from './options.js';
+import { chainOptions, kubeconfigOption, outputOption, type ClusterFlags, type Output, type Print } from './options.js';
 import { getsGraver, policyImpact, turnsRed, type Impact, type Networks } from './policyImpact.js';
 import { readLive, readRunning } from './readRunning.js';
 import { withChain } from './withChain.js';
 
-interface Flags extends ChainFlags, Output {
-  kubeconfig?: string;
+interface Flags extends ChainFlags, Omit<ClusterFlags, 'namespace'>, Output {
   remove?: boolean;
 }
 
@@ -34,7 +33,7 @@ export function addDiffPolicyCommand(program: Command, print: Print): void {
     const manifests = readManifests('FILE', files);
     if (!manifests.some(isPolicy)) throw new CliError(`${files.map(inputName).join(', ')}: no policy, rule, exception or agreement is in there`);
     const file = kubeconfigFile(flags.kubeconfig);
-    const live = await readLive(file === undefined ? undefined : openCluster(file), warn);
+    const live = await readLive(file === undefined ? undefined : openCluster(file, flags.context), warn);
     const networks: Networks = new Map(live.encClusters?.map(network));
     const { impact, pods, refused } = await withChain(flags, async ({ client }) => {
       const before = client.policySet();

@@ -5,7 +5,7 @@ import { isPersonalCommitment, openingIn, personalCommitment } from '../../recei
 import { CliError } from '../bpci/cliError.js';
 import { openCluster, type ClusterReader } from './clusterReader.js';
 import { kubeconfigFile } from './config.js';
-import type { Print } from './options.js';
+import { contextOption, type ClusterFlags, type Print } from './options.js';
 
 interface SecretList {
   items: { metadata: { name: string }; data?: Record<string, string> }[];
@@ -48,18 +48,18 @@ export async function whois(cluster: Pick<ClusterReader, 'get'>, commitment: str
 }
 
 /** Throws CliError. */
-function clusterOf(flag: string | undefined): ClusterReader {
-  const file = kubeconfigFile(flag);
+function clusterOf({ kubeconfig, context }: ClusterFlags): ClusterReader {
+  const file = kubeconfigFile(kubeconfig);
   if (file === undefined) throw new CliError('no kubeconfig: give --kubeconfig, or set KUBECONFIG');
-  return openCluster(file);
+  return openCluster(file, context);
 }
 
 export function addErasureCommands(program: Command, print: Print): void {
-  const option = (command: Command) => command.option('--kubeconfig <file>', 'kubeconfig of who may delete (erase) or read (whois) Secrets in enc-personal');
+  const option = (command: Command) => contextOption(command.option('--kubeconfig <file>', 'kubeconfig of who may delete (erase) or read (whois) Secrets in enc-personal'));
   option(program.command('erase <name>').description('erase a person from all receipts: proofs go on holding, the name is gone for good (GDPR Art. 17)')).action(
-    async (name: string, { kubeconfig }: { kubeconfig?: string }) => (await erase(clusterOf(kubeconfig), name)).forEach(print),
+    async (name: string, flags: ClusterFlags) => (await erase(clusterOf(flags), name)).forEach(print),
   );
   option(program.command('whois <commitment>').description('who person:… in a receipt is, unless erased')).action(
-    async (commitment: string, { kubeconfig }: { kubeconfig?: string }) => print(await whois(clusterOf(kubeconfig), commitment)),
+    async (commitment: string, flags: ClusterFlags) => print(await whois(clusterOf(flags), commitment)),
   );
 }

@@ -101,6 +101,10 @@ describe('kubectl enc explain', () => {
     expect(asked).toContain(`/api/v1/namespaces/shop/pods?labelSelector=${encodeURIComponent('app=cart,tier in (a,b)')}`);
   });
 
+  it('takes a name as kubectl get -o name prints it', async () => {
+    expect(await explain('deployment.apps/cart')).toEqual(await explain('deploy/cart'));
+  });
+
   it('explains the pods of a CronJob\'s Jobs', async () => {
     expect((await explain('cronjob/nightly')).text).toMatch(/^Pod shop\/cart-a is Running/);
     expect(asked).toContain(`/api/v1/namespaces/shop/pods?labelSelector=${encodeURIComponent('batch.kubernetes.io/job-name in (of-cj)')}`);
@@ -142,6 +146,7 @@ describe('kubectl enc explain', () => {
   it.each<[string, string, number, RegExp]>([
     ['a controller that the cluster does not have', 'deployment/none', 1, /there is no Deployment shop\/none in the cluster/],
     ['an object the chain does not know', 'pod/none', 1, /the chain has no receipt about Pod shop\/none; is its name and namespace right/],
+    ['a controller without a name', 'deploy/', 2, /"" is no object name/],
     ['an unknown kind', 'cron/x', 2, /"cron" is no kind; write KIND\/NAME with one of deployment, statefulset, .*, cronjob, pod/],
   ])('refuses %s', async (_name, object, exitCode, message) => {
     expect(await explain(object)).toEqual({ exitCode, text: expect.stringMatching(message) as string });

@@ -118,10 +118,10 @@ async function receiptIfThere({ client, genesis }: OpenChain, id: string): Promi
   }
 }
 
-function clusterOf({ kubeconfig }: CommonFlags): ClusterReader {
+function clusterOf({ kubeconfig, context }: CommonFlags): ClusterReader {
   const file = kubeconfigFile(kubeconfig);
   if (file === undefined) throw new CliError('only the cluster knows which pods a controller has: give --kubeconfig or KUBECONFIG, or name a pod');
-  return openCluster(file);
+  return openCluster(file, context);
 }
 
 async function podsOf(cluster: ClusterReader, owner: ObjectName): Promise<{ pods: Pod[]; replicas: number | undefined }> {

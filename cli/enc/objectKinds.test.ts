@@ -6,6 +6,8 @@ describe('parseObjectName', () => {
     ['pod/a-1', { kind: 'Pod', namespace: 'shop', name: 'a-1' }],
     ['Workloads/eu', { kind: 'Workload', namespace: 'shop', name: 'eu' }],
     ['bisopolicy/x.y', { kind: 'BisoPolicy', name: 'x.y' }],
+    ['workload.enc.metanode.io/eu', { kind: 'Workload', namespace: 'shop', name: 'eu' }],
+    ['networkpolicy.networking.k8s.io/a', { kind: 'NetworkPolicy', namespace: 'shop', name: 'a' }],
     ['tr/z', { kind: 'TrafficRule', name: 'z' }],
     ['svc/api', { kind: 'Service', namespace: 'shop', name: 'api' }],
     ['pv/data', { kind: 'PersistentVolume', name: 'data' }],
@@ -17,6 +19,7 @@ describe('parseObjectName', () => {
   it.each([
     ['cart', /"cart" is no kind; write KIND\/NAME with one of pod/],
     ['deployment/x', /"deployment" is no kind/],
+    ['workload.kueue.x-k8s.io/x', /is no kind/],
     ['pod/', /"" is no object name/],
     ['pod/A', /"A" is no object name/],
     ['pod/a/b', /"a\/b" is no object name/],

@@ -46,13 +46,23 @@ const isName = (text: string): boolean => NAME.test(text) || isPersonalCommitmen
 export const isObject = ({ kind, namespace, name }: Required<ObjectName>): boolean =>
   isName(name) && KINDS.some((known) => known.kind === kind && (known.namespaced ? isNamespace(namespace) : namespace === ''));
 
+/** As kubectl get -o name prints them after a kind: ours, and those of Kubernetes. */
+const GROUP = /\.(enc\.metanode\.io|[a-z]+\.k8s\.io)$/;
+
+/** Of KIND/NAME. Throws CliError. */
+export function nameIn(text: string): string {
+  const [word = '', ...parts] = text.split('/');
+  const name = parts.join('/');
+  if (!isName(name)) throw new CliError(`"${text}": "${name}" is no object name; write KIND/NAME, as ${word}/example`);
+  return name;
+}
+
 /** Throws CliError naming the kinds there are, after `others` that the caller knows. `namespace` is used for namespaced kinds only. */
 export function parseObjectName(text: string, namespace: string, others: readonly string[] = []): ObjectName {
-  const [word = '', name = '', ...rest] = text.split('/');
-  const found = KINDS.find(({ words }) => words.includes(word.toLowerCase()));
+  const [word = ''] = text.split('/');
+  const found = KINDS.find(({ words }) => words.includes(word.toLowerCase().replace(GROUP, '')));
   if (!found) throw new CliError(`"${text}": "${word}" is no kind; write KIND/NAME with one of ${[...others, ...KINDS.map(({ words }) => words[0])].join(', ')}`);
-  if (rest.length > 0 || !isName(name)) throw new CliError(`"${text}": "${[name, ...rest].join('/')}" is no object name; write KIND/NAME, as ${word}/example`);
-  return { kind: found.kind, name, ...(found.namespaced ? { namespace } : {}) };
+  return { kind: found.kind, name: nameIn(text), ...(found.namespaced ? { namespace } : {}) };
 }
 
 export const showObject = ({ kind, namespace, name }: { kind: string; namespace?: string; name: string }): string =>

@@ -8,6 +8,7 @@ export interface Output {
 }
 export interface ClusterFlags {
   kubeconfig?: string;
+  context?: string;
   namespace?: string;
 }
 export type CommonFlags = ChainFlags & ClusterFlags & Output;
@@ -25,8 +26,10 @@ export const chainOptions = (command: Command): Command =>
     .option('--genesis <file>', 'genesis document that is trusted (default: ENC_GENESIS, or .enc/mainnet/genesis.json)')
     .option('--validator-changes <file>', 'saved changes of the validator set, so that former validators count only for their term (default: ENC_VALIDATOR_CHANGES)');
 
+export const contextOption = (command: Command): Command => command.option('--context <name>', 'context of the kubeconfig (default: its current one); it does not choose the chain');
+
 export const kubeconfigOption = (command: Command): Command =>
-  command.option('--kubeconfig <file>', 'kubeconfig of the cluster (default: KUBECONFIG, the local stack\'s, ~/.kube/config)');
+  contextOption(command.option('--kubeconfig <file>', 'kubeconfig of the cluster (default: KUBECONFIG, the local stack\'s, ~/.kube/config)'));
 
 export const clusterOptions = (command: Command): Command =>
   kubeconfigOption(command)

@@ -27,8 +27,8 @@ export async function receiptsAbout({ client, genesis }: OpenChain, object: Obje
 const LOOK_BACK = 200;
 const AT_ONCE = 25;
 
-/** What the newest receipts say, newest first, at most LOOK_BACK blocks back. */
-export async function latestPredicates(client: ChainClient, limit: number): Promise<ReceiptPredicate[]> {
+/** What the newest receipts say, newest first, at most LOOK_BACK blocks back; with `namespace`, those about objects in it. */
+export async function latestPredicates(client: ChainClient, limit: number, namespace?: string): Promise<ReceiptPredicate[]> {
   const found: ReceiptPredicate[] = [];
   let to = client.head().height;
   const last = Math.max(1, to - LOOK_BACK + 1);
@@ -36,7 +36,8 @@ export async function latestPredicates(client: ChainClient, limit: number): Prom
     const from = Math.max(last, to - AT_ONCE + 1);
     const blocks: FinalisedBlock[] = [];
     for await (const block of readBlocks(client, from, to)) blocks.push(block);
-    found.push(...blocks.toReversed().flatMap(({ statements }) => statements.map((statement) => (JSON.parse(statement) as Statement).predicate).toReversed()));
+    const predicates = blocks.flatMap(({ statements }) => statements.map((statement) => (JSON.parse(statement) as Statement).predicate));
+    found.push(...predicates.filter(({ object }) => namespace === undefined || object?.namespace === namespace).toReversed());
     to = from - 1;
   }
   return found.slice(0, limit);

@@ -42,6 +42,11 @@ describe('kubectl enc receipts', () => {
     expect((await receipts('--limit', '1000')).text.split('\n')).toHaveLength(1 + 21);
   });
 
+  it('lists only those of the namespace that is named, and of all where none is', async () => {
+    expect((await receipts('-n', 'other')).text).toMatch(/^no receipts of namespace other in the latest blocks; .*history --in other$/);
+    expect((await runEnc(addReceiptsCommand, ['receipts'])).text).toContain('Pod shop/cart-0');
+  });
+
   it('lists those about an object and saves them so that they verify offline', async () => {
     const folder = path.join(temporaryFolder(), 'new');
     const { text, exitCode } = await receipts('--for', 'pod/cart-0', '--save', folder);

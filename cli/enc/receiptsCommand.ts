@@ -28,7 +28,7 @@ function limitOf(text: string): number {
 export function addReceiptsCommand(program: Command, print: Print): void {
   const command = program
     .command('receipts')
-    .description('list receipts, newest first: of the latest blocks, or about one object')
+    .description('list receipts, newest first: of the latest blocks, with -n only of that namespace, or about one object')
     .option('--for <kind/name>', 'only receipts about this object, as pod/eu-payments-x')
     .option('--save <folder>', 'also save each as <receipt id>.json, to be verified with verify --offline')
     .option('--limit <n>', 'at most so many', limitOf, DEFAULT_LIMIT);
@@ -38,13 +38,16 @@ export function addReceiptsCommand(program: Command, print: Print): void {
   });
 }
 
+const noneLately = ({ namespace }: Flags): string =>
+  namespace === undefined ? 'no receipts in the latest blocks' : `no receipts of namespace ${namespace} in the latest blocks; for older ones: kubectl enc history --in ${namespace}`;
+
 async function receiptsText(chain: OpenChain, flags: Flags, object: ObjectName | undefined): Promise<string> {
   const predicates = object === undefined
-    ? await latestPredicates(chain.client, flags.limit)
+    ? await latestPredicates(chain.client, flags.limit, flags.namespace)
     : (await receiptsAbout(chain, object, flags.limit)).map(({ statement }) => statement.predicate);
   const saved = flags.save === undefined ? [] : await save(chain, predicates.map(({ receiptId }) => receiptId), flags.save);
   if (flags.output === 'json') return JSON.stringify(predicates, null, 2);
-  if (predicates.length === 0) return object === undefined ? 'no receipts in the latest blocks' : `no receipts about ${showObject(object)}`;
+  if (predicates.length === 0) return object === undefined ? noneLately(flags) : `no receipts about ${showObject(object)}`;
   return [receiptTable(predicates), ...saved].join('\n');
 }
 

@@ -108,7 +108,7 @@ async function resourcesOf(flags: CommonFlags): Promise<Pick<EncStatus, 'resourc
   const file = kubeconfigFile(flags.kubeconfig);
   if (file === undefined) return { resources: null, clusterFault: 'no kubeconfig was found; name one with --kubeconfig' };
   try {
-    const cluster = openCluster(file);
+    const cluster = openCluster(file, flags.context);
     const lists = await Promise.all(KINDS.map(async (kind) => ({ kind, list: await cluster.get<Listed>(`/apis/${API_VERSION}/${PLURALS[kind]}`) })));
     return { resources: lists.flatMap(({ kind, list }) => (list?.items ?? []).map((item) => resourceOf(kind, item))) };
   } catch (error) {

@@ -93,7 +93,7 @@ function withoutChain(cause: unknown): never {
 async function surroundingsOf(manifests: readonly Manifest[], flags: Flags): Promise<Surroundings> {
   const file = kubeconfigFile(flags.kubeconfig);
   if (file === undefined) return without(flags);
-  const cluster = openCluster(file);
+  const cluster = openCluster(file, flags.context);
   const { namespace = cluster.namespace } = flags;
   const names = new Set(manifests.map(({ metadata }) => metadata.namespace ?? namespace));
   const found = await Promise.all([...names].map(async (name) => [name, await cluster.get<{ metadata: { labels?: Record<string, string> } }>(`/api/v1/namespaces/${encodeURIComponent(name)}`)] as const));
