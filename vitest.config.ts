@@ -2,7 +2,7 @@
 import { defineConfig } from 'vitest/config';
 
 // Module mocks stay behind where files share a process, so the few files that mock modules have one each.
-const mocking = ['cli/enc/*Command.test.ts', 'crypto/blsFallback.test.ts', 'crypto/sodium.test.ts', 'policy/ruleIndex.test.ts'];
+const mocking = ['cli/enc/*Command.test.ts', 'cli/enc/testAgainstCluster.test.ts', 'crypto/blsFallback.test.ts', 'crypto/sodium.test.ts', 'policy/ruleIndex.test.ts'];
 const everywhere = ['api', 'crypto', 'receipts', 'policy', 'chain', 'kube', 'operator', 'webhooks', 'services', 'cli', 'e2e', 'bench', 'scripts', 'model'];
 
 export default defineConfig({

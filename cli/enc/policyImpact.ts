@@ -5,7 +5,7 @@ import { decide } from '../../operator/enforcement/decide.js';
 import { judge, type Judgement, type Remedy } from '../../operator/enforcement/judge.js';
 import { answerTo, PLACES, type NetworkPolicy } from '../../operator/enforcement/networkPolicies.js';
 import { openedBy } from '../../operator/enforcement/openedBy.js';
-import { ownLabels, placeLabels, withLabels } from '../../operator/enforcement/podLabels.js';
+import { ownLabels, placeLabels, relabelled, withLabels } from '../../operator/enforcement/podLabels.js';
 import { isOver } from '../../operator/scheduler/decide.js';
 import { describeViolation } from '../../policy/message.js';
 import type { AdmissionFacts, Light, PolicySet, Verdict, Violation } from '../../policy/types.js';
@@ -91,7 +91,7 @@ const NOTHING_LOST: Lost = { loses: [], losesOutside: false };
 const groupOf = ({ admission: { facts: { cluster, namespace, data } } }: Running) => [cluster, namespace.name, data?.classification, data?.sourceRegion].join('/');
 
 function lostFlows(policies: Change<PolicySet>, networks: Change<Networks>, group: readonly Running[], time: number): Lost {
-  const asked = group.flatMap((one) => [factsOf(one), ...(one.pod ? [withLabels(factsOf(one), ownLabels(one.pod))] : [])]).filter(({ data }) => data !== null);
+  const asked = group.flatMap((one) => [factsOf(one), ...(one.pod ? [withLabels(factsOf(one), relabelled(one.pod, one.admission.facts.pod!.labels))] : [])]).filter(({ data }) => data !== null);
   const reach = (when: keyof Change<unknown>) => {
     const answers = asked.map((facts) => answerTo(facts, policies[when], { time, elsewhere: networks[when].get(facts.cluster ?? '') ?? new Set() }));
     return { regions: PLACES.filter((_, index) => answers.every(({ flows }) => flows[index]!.open)), anywhere: answers.every(({ anywhere }) => anywhere) };
