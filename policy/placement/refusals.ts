@@ -17,6 +17,8 @@ interface Answer {
 interface Remembered {
   anywhere?: boolean;
   byRegion: Map<string, PolicyRefusal | undefined>;
+  /** By region. */
+  concessions: Map<string, Concessions>;
 }
 
 const MAX_REMEMBERED = 256;
@@ -33,20 +35,6 @@ function verdictOn(set: PolicySet, facts: AdmissionFacts, { name, region, zone, 
   return evaluate(set, { ...facts, pod: { ...facts.pod!, pinnedRegions: [region] } }, each ? { ...more, node } : more);
 }
 
-/** Names of the BisoPolicies that would refuse the pod on this node, where it is allowed, but for a break-glass. */
-export function openedByGlass(set: PolicySet, facts: AdmissionFacts, node: LedgerNode): string[] {
-  if (!set.exceptions?.some((exception) => exception.spec.breakGlass && isCurrent(exception, facts.time))) return [];
-  const { violations } = verdictOn(set, facts, node, true, { whole: true, unbroken: true });
-  return [...new Set(violations.filter(({ kind, rule, action }) => kind === 'BisoPolicy' && rule !== '' && action !== 'audit').map(({ name }) => name))];
-}
-
-/** What the pod is let past on this node, where it is allowed: rules by exceptions, and policies that only audit. */
-export function concessionsOn(set: PolicySet, facts: AdmissionFacts, node: LedgerNode): { exceptions: AppliedException[]; audited: Violation[] } {
-  const mayHaveAny = set.exceptions?.some((exception) => isCurrent(exception, facts.time)) || set.policies.some(({ spec }) => spec.violationAction === 'audit');
-  const { exceptions = [], violations = [] } = mayHaveAny ? verdictOn(set, facts, node, true, { whole: true }) : {};
-  return { exceptions, audited: violations.filter(({ kind }) => kind === 'BisoPolicy') };
-}
-
 function ask(set: PolicySet, facts: AdmissionFacts, node: LedgerNode, each: boolean): Answer {
   const { decision, violations, message } = verdictOn(set, facts, node, each);
   if (decision === 'allow') return { refusal: undefined };
@@ -61,7 +49,7 @@ function rememberedOf(set: PolicySet, facts: AdmissionFacts): Remembered {
   if (!known || known.size > MAX_REMEMBERED) answers.set(set, (known = new Map()));
   const alike = likeness(facts);
   let remembered = known.get(alike);
-  if (!remembered) known.set(alike, (remembered = { byRegion: new Map() }));
+  if (!remembered) known.set(alike, (remembered = { byRegion: new Map(), concessions: new Map() }));
   return remembered;
 }
 
@@ -79,9 +67,11 @@ function onceForEach(refusalOn: (node: LedgerNode) => PolicyRefusal | undefined)
   };
 }
 
+const asksForNode = (set: PolicySet, { data, cluster }: AdmissionFacts): boolean => data !== null && cluster !== null && compilePolicySet(set).asksForNode(data);
+
 /** undefined for a node means that it is allowed there. The policy set must not be changed in place. */
 export function refusals(set: PolicySet, facts: AdmissionFacts): (node: LedgerNode) => PolicyRefusal | undefined {
-  if (facts.data !== null && facts.cluster !== null && compilePolicySet(set).asksForNode(facts.data)) return onceForEach((node) => ask(set, facts, node, true).refusal);
+  if (asksForNode(set, facts)) return onceForEach((node) => ask(set, facts, node, true).refusal);
   const { byRegion } = rememberedOf(set, facts);
   const own: typeof byRegion = new Map();
   return (node) => {
@@ -90,4 +80,31 @@ export function refusals(set: PolicySet, facts: AdmissionFacts): (node: LedgerNo
     (answer.own ? own : byRegion).set(node.region, answer.refusal);
     return answer.refusal;
   };
+}
+
+/** What a pod is let past on a node where it is allowed. */
+export interface Concessions {
+  exceptions: readonly AppliedException[];
+  /** Of policies that only audit. */
+  audited: readonly Violation[];
+  /** Names of the BisoPolicies that would refuse it but for a break-glass. */
+  openedByGlass: string[];
+}
+const NO_CONCESSIONS: Concessions = { exceptions: [], audited: [], openedByGlass: [] };
+
+function concessions(set: PolicySet, facts: AdmissionFacts, node: LedgerNode): Concessions {
+  const { exceptions = [], violations } = verdictOn(set, facts, node, true, { whole: true });
+  const unbroken = exceptions.some(({ breakGlass }) => breakGlass) ? verdictOn(set, facts, node, true, { whole: true, unbroken: true }).violations : [];
+  const refusing = unbroken.filter(({ kind, rule, action }) => kind === 'BisoPolicy' && rule !== '' && action !== 'audit');
+  return { exceptions, audited: violations.filter(({ kind }) => kind === 'BisoPolicy'), openedByGlass: [...new Set(refusing.map(({ name }) => name))] };
+}
+
+/** Asked no more often than its refusals are: a group has up to a thousand pods. */
+export function concessionsOn(set: PolicySet, facts: AdmissionFacts, node: LedgerNode): Concessions {
+  const mayHaveAny = set.exceptions?.some((exception) => isCurrent(exception, facts.time)) || set.policies.some(({ spec }) => spec.violationAction === 'audit');
+  if (!mayHaveAny) return NO_CONCESSIONS;
+  if (asksForNode(set, facts)) return concessions(set, facts, node);
+  const known = rememberedOf(set, facts).concessions;
+  if (!known.has(node.region)) known.set(node.region, concessions(set, facts, node));
+  return known.get(node.region)!;
 }

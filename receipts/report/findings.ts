@@ -37,6 +37,9 @@ interface VerdictDetails {
   /** How many more there are. */
   violationsLeftOut?: number;
   exceptions?: { name: string; policy: string; approvers?: unknown[] }[];
+  exceptionsLeftOut?: number;
+  /** Why the receipt has no details at all. */
+  leftOut?: string;
   /** Of what was let in since protocol version 2. */
   agreements?: string[];
 }
@@ -55,8 +58,11 @@ const isDecision = (predicate: ReceiptPredicate) => isVerdict(predicate) || isPl
 const ADMITTED = ['Admitted', 'AlreadyAdmitted'];
 const asksForPod = (predicate: ReceiptPredicate) => isVerdict(predicate) && predicate.object?.kind === 'Pod' && (detailsOf(predicate).operation === 'CREATE' || ADMITTED.includes(predicate.code));
 /** Let through, and not all that it is against is in its receipt: that can be any policy. */
-const isUntold = (predicate: ReceiptPredicate) =>
-  isDecision(predicate) && predicate.outcome !== 'refused' && (detailsOf(predicate).violationsLeftOut !== undefined || (predicate.outcome === 'allowed' && detailsOf(predicate).violations === undefined));
+function isUntold(predicate: ReceiptPredicate): boolean {
+  const { violations, violationsLeftOut, leftOut } = detailsOf(predicate);
+  if (isPlacement(predicate)) return (violationsLeftOut ?? leftOut) !== undefined;
+  return isVerdict(predicate) && predicate.outcome === 'allowed' && (violations === undefined || violationsLeftOut !== undefined);
+}
 const count = (some: readonly unknown[], one: string, many = `${one}s`) => `${some.length} ${some.length === 1 ? one : many}`;
 const unique = (texts: readonly string[]) => [...new Set(texts.map((text) => text.replaceAll(/\s+/g, ' ').trim()).filter((text) => text !== ''))].sort();
 
@@ -153,6 +159,7 @@ function policies(predicates: readonly ReceiptPredicate[], agreement: AgreementT
   const acted = enforced(predicates).filter(({ policy }) => policy !== 'NotCertified');
   const names = unique([...verdicts.keys(), ...acted.map(({ policy }) => policy), ...(agreement?.requiredPolicies ?? [])]);
   const opened = new Set(excepted(predicates).flatMap((predicate) => detailsOf(predicate).exceptions!.map(({ policy }) => (policy === 'default' ? WITHOUT_RULE : policy))));
+  const mayBeAny = excepted(predicates).some((predicate) => detailsOf(predicate).exceptionsLeftOut !== undefined);
   return names.map((name): Finding => {
     const remedied = acted.filter(({ policy }) => policy === name).map(({ predicate }) => predicate);
     const against = verdicts.get(name) ?? { refused: [], allowed: [], regulations: [] };
@@ -161,7 +168,7 @@ function policies(predicates: readonly ReceiptPredicate[], agreement: AgreementT
     const required = agreement?.requiredPolicies.includes(name) ? `, which agreement ${agreement.name} requires,` : '';
     return {
       id: `policy-${name}`,
-      title: (name === WITHOUT_RULE ? DEFAULT_KEPT : `Policy ${name}${required} was kept`) + (opened.has(name) ? ', but for exceptions' : ''),
+      title: (name === WITHOUT_RULE ? DEFAULT_KEPT : `Policy ${name}${required} was kept`) + (mayBeAny || opened.has(name) ? ', but for exceptions' : ''),
       state: remedied.length + against.allowed.length + untold.length === 0 ? 'satisfied' : 'not-satisfied',
       reason: keptReason(against, remedied, untold),
       regulations: unique(against.regulations),

@@ -44,6 +44,7 @@ describe('complianceFindings', () => {
     ['a pod let in whose receipt names only some of the policies that it is against', [[cutShort], terms], { 'certified-admission': 'satisfied', 'certified-placement': 'satisfied', 'policy-encrypted': 'not-satisfied', 'policy-eu-only': 'not-satisfied' }],
     ['a pod let in whose receipt names none for want of room', [[refused, untold]], { 'certified-admission': 'satisfied', 'certified-placement': 'satisfied', 'policy-eu-only': 'not-satisfied' }],
     ['an agreement that has not begun, named beside the one in force', [[verdict(14, 'allowed', { violations: [{ kind: 'Agreement', name: 'successor', rule: 'in-force', regulation: '' }] })]], { 'certified-admission': 'satisfied', 'certified-placement': 'satisfied' }],
+    ['a placement whose receipt has no room for its details', [[refused, { ...placed, details: { leftOut: 'too long' } }]], { 'certified-admission': 'satisfied', 'certified-placement': 'satisfied', 'policy-eu-only': 'not-satisfied' }],
     ['an exception', [[excepted]], { 'certified-admission': 'satisfied', 'certified-placement': 'satisfied', exceptions: 'satisfied' }],
   ])('%s', (_what, [predicates, agreement], states) => expect(stateOf(complianceFindings(predicates, agreement))).toEqual(states));
 

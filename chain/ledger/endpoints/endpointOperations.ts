@@ -5,7 +5,7 @@ import type { EndpointPayloads, EndpointRecord, LoadBalancingDecision, ServiceEn
 import { stateKeys, type NodeRecord, type ObjectReference } from '../../types.js';
 import { watchFailover, watchHealthCheck } from '../court/serviceLevels.js';
 import { sameJson } from '../firstDifference.js';
-import { isRemoved, mustNotBeRemoved } from '../governance/removals.js';
+import { isRemoved, mustBeAnother, mustNotBeRemoved } from '../governance/removals.js';
 import { Refusal } from '../ledgerError.js';
 import { mustOwn } from '../nodes/nodeOwner.js';
 import { applied, type BlockContext, type Effect, type Operation, type OperationTable } from '../operation.js';
@@ -16,7 +16,8 @@ import type { Overlay } from '../state.js';
 import { differs, routingWeights } from './balance.js';
 import { endpointMessage } from './endpointMessage.js';
 
-const ENDPOINTS = 'endpoint/';
+/** → {} while a node gets calls of a service, by a decision since protocol version 2. */
+const servedKey = (nodeId: string, serviceId: string): string => `served/${nodeId}/${serviceId}`;
 /** Of one service. */
 const MAX_ENDPOINTS = 256;
 /** Whose calls are shared anew when a node leaves: as many as by one heartbeat. */
@@ -51,7 +52,10 @@ function makeRoom(state: Overlay, block: BlockContext, serviceId: string): void 
 function put({ payload: endpoint, body: { sender }, state, block }: Operation<'endpoint.put'>): Effect {
   const { serviceId, endpointUrl, nodeId } = endpoint;
   const node = nodeOf(state, nodeId, sender);
-  if (isOut(state, block, nodeId)) mustNotBeRemoved(state, nodeParticipant(nodeId));
+  if (isOut(state, block, nodeId)) {
+    mustNotBeRemoved(state, nodeParticipant(nodeId));
+    mustBeAnother(state, [node.attested?.keyHash]);
+  }
   const key = stateKeys.endpoint(serviceId, endpointUrl);
   const existing = state.read<EndpointRecord>(key);
   if (existing) {
@@ -97,15 +101,19 @@ function beat({ payload: { endpoints }, body: { sender }, state, block }: Operat
 
 /** Of a node that leaves, for whoever takes its name next would be believed for them. Returns the services whose calls are shared anew. Throws Refusal 'InUse'. */
 export function endCallsTo(state: Overlay, block: BlockContext, nodeId: string): string[] {
-  const serving: EndpointRecord[] = [];
-  for (const [, text] of state.list(ENDPOINTS)) {
-    const endpoint = text.includes(`"nodeId":${JSON.stringify(nodeId)}`) ? (JSON.parse(text) as EndpointRecord) : undefined;
-    if (endpoint?.nodeId === nodeId && endpoint.healthStatus === 'Healthy') serving.push(endpoint);
+  const services: string[] = [];
+  for (const [key] of state.list(servedKey(nodeId, ''))) {
+    if (services.push(key.slice(servedKey(nodeId, '').length)) > MAX_SERVICES) throw new Refusal('InUse', `node ${nodeId} serves more than ${MAX_SERVICES} services; remove its endpoints first`);
   }
-  const services = [...new Set(serving.map(({ serviceId }) => serviceId))];
-  if (services.length > MAX_SERVICES) throw new Refusal('InUse', `node ${nodeId} serves ${services.length} services; remove its endpoints until at most ${MAX_SERVICES} are left`);
+  const serving = services.flatMap((serviceId) => endpointsOf(state, serviceId).filter((endpoint) => endpoint.nodeId === nodeId));
   for (const endpoint of serving) state.write(stateKeys.endpoint(endpoint.serviceId, endpoint.endpointUrl), { ...endpoint, healthStatus: 'Unhealthy' } satisfies EndpointRecord);
   return services.filter((serviceId) => balance(state, block, serviceId));
+}
+
+function noteServed(state: Overlay, before: LoadBalancingDecision | undefined, { serviceId, performanceMetrics }: LoadBalancingDecision): void {
+  const [was, is] = [before?.performanceMetrics ?? {}, performanceMetrics].map((metrics) => new Set(Object.values(metrics).map(({ nodeId }) => servedKey(nodeId, serviceId)))) as [Set<string>, Set<string>];
+  for (const key of was) if (!is.has(key) && state.get(key) !== undefined) state.remove(key);
+  for (const key of is) if (state.get(key) === undefined) state.write(key, {});
 }
 
 /** Calls go only to nodes that are believed: since version 2 it is another decision when an address is on another one. */
@@ -134,6 +142,7 @@ function balance(state: Overlay, block: BlockContext, serviceId: string): boolea
     time: timestamp,
   };
   state.write(stateKeys.balancing(serviceId), decision);
+  if (isNew) noteServed(state, before, decision);
   return true;
 }
 

@@ -1,5 +1,7 @@
 import fc from 'fast-check';
 import { beforeEach, describe, expect, it, vi } from 'vitest';
+import { scopesOf } from '../../../receipts/history.js';
+import type { Statement } from '../../../receipts/types.js';
 import { signServiceEndpoint } from '../../client/serviceEndpoint.js';
 import { ENDPOINT_SILENT_MS, type EndpointRecord, type LoadBalancingDecision, type ServiceEndpoint } from '../../endpointTypes.js';
 import { governanceKeys } from '../../governanceTypes.js';
@@ -155,12 +157,26 @@ describe.each([[1, 'eu-1', [url(1)]], [2, 'us-1', []]])('by version %i', (protoc
   it(`${left.length} endpoints of a node that has left get calls`, () => {
     const { details } = chain.run('node-operator', 'node.remove', { name: 'eu-1' });
     expect([Object.keys(decision()!.routingWeights), details]).toEqual([left, left.length === 0 ? { balanced: [SERVICE] } : undefined]);
+    expect(scopesOf((JSON.parse(chain.blocks.at(-1)!.statements.at(-1)!) as Statement).predicate).includes('object/Service/payments/api')).toBe(left.length === 0);
   });
 });
 
 it('a node does not leave while too many services would have to be balanced for that', () => {
   chain = new ReadyChain({}, testGenesis({ protocol: 2 }));
-  const record = { ...endpoint(1), healthStatus: 'Healthy', latencyMicros: 1, lastHeartbeat: 0 };
-  chain.state.apply(Array.from({ length: 257 }, (_, at) => [stateKeys.endpoint(`payments/s${at}`, url(1)), JSON.stringify({ ...record, serviceId: `payments/s${at}` })]));
-  expect(chain.run('node-operator', 'node.remove', { name: 'eu-1' })).toMatchObject({ code: 'InUse' });
+  const sample = endpoint(1);
+  const endpoints = Array.from({ length: 257 }, (_, at) => ({ serviceId: `payments/s${at}`, endpointUrl: url(1), healthy: true, latencyMicros: 1 }));
+  chain.state.apply(endpoints.map(({ serviceId }) => [stateKeys.endpoint(serviceId, url(1)), JSON.stringify({ ...sample, serviceId, healthStatus: 'Unknown', latencyMicros: 0, lastHeartbeat: 0 })]));
+  chain.commit([endpoints.slice(0, 200), endpoints.slice(200)].map((part) => chain.sign('node-operator', 'endpoint.beat', { endpoints: part })));
+  const leave = () => chain.run('node-operator', 'node.remove', { name: 'eu-1' }).code;
+  expect(leave()).toBe('InUse');
+  chain.run('node-operator', 'endpoint.remove', { serviceId: 'payments/s0', endpointUrl: url(1) });
+  expect([leave(), [...chain.state.list('served/')]]).toEqual(['Removed', []]);
+});
+
+it('a node with the TPM of one that was removed puts no endpoint', () => {
+  chain = new ReadyChain({}, testGenesis({ protocol: 2 }));
+  const keyHash = 'ab'.repeat(32);
+  const records = { [stateKeys.node('eu-1')]: { ...chain.record<object>(stateKeys.node('eu-1')), attested: { keyHash } }, [governanceKeys.removal('node/bad')]: { subject: 'node/bad', by: 'a case', height: 1, keyHash } };
+  chain.state.apply(Object.entries(records).map(([key, record]) => [key, JSON.stringify(record)]));
+  expect(put(1)[0]).toMatchObject({ code: 'Removed' });
 });

@@ -7,6 +7,7 @@ import { CLUSTER, exceptionApproval, exceptionPut, nodeReport, podFacts, policyP
 import { START, testGenesis } from '../testing/testGenesis.js';
 
 const SOVEREIGNTY = policyPut().name;
+const GLASS = exceptionPut('fire', { targets: [], breakGlass: { cluster: CLUSTER }, scope: { namespaces: ['payments'] }, expiresAt: new Date(START + 3_600_000).toISOString() });
 const begin = (protocol = 2) => new ReadyChain({ breakGlass: { ...exceptionApproval, maxMinutes: 120 } }, testGenesis({ protocol }));
 function findingsOf(chain: ReadyChain) {
   const predicates = chain.blocks.flatMap(({ statements }) => statements.map((text) => (JSON.parse(text) as Statement).predicate));
@@ -22,7 +23,7 @@ it.each([[1, undefined], [2, `1 placement rested on fire (past default), fire (p
   const chain = begin(protocol);
   chain.run('operator', 'node.report', nodeReport('eu-1', { ready: false }));
   chain.admit('pod');
-  chain.run('operator', 'exception.put', exceptionPut('fire', { targets: [], breakGlass: { cluster: CLUSTER }, scope: { namespaces: ['payments'] }, expiresAt: new Date(START + 3_600_000).toISOString() }));
+  chain.run('operator', 'exception.put', GLASS);
   expect(chain.place('pod').details).toMatchObject({ node: 'us-1' });
   const findings = findingsOf(chain);
   expect([findings['exceptions']?.reason, findings[`policy-${SOVEREIGNTY}`]!.title.endsWith('but for exceptions')]).toEqual([reason, reason !== undefined]);
@@ -43,4 +44,13 @@ it('of more than a receipt lists, no policy is said to be kept', () => {
   chain.admit('pod');
   expect(chain.place('pod').details).toMatchObject({ violationsLeftOut: 1 });
   expect(findingsOf(chain)[`policy-${SOVEREIGNTY}`]!.state).toBe('not-satisfied');
+});
+
+it('of more exceptions than a receipt lists, no policy is said to be plainly kept', () => {
+  const chain = begin();
+  for (let at = 0; at < 9; at++) audit(chain, `abroad-${at}`);
+  chain.admit('pod');
+  chain.run('operator', 'exception.put', GLASS);
+  expect(chain.place('pod').details).toMatchObject({ exceptionsLeftOut: 2 });
+  expect(findingsOf(chain)[`policy-${SOVEREIGNTY}`]!.title).toMatch(/but for exceptions$/);
 });

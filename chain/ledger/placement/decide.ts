@@ -1,5 +1,5 @@
 // Writes the decision that places a pod, with what follows from it: the fee, the node's resources, the lease of its storage, its owner's state (agreement 1.1, 1.3).
-import { openedByGlass } from '../../../policy/placement/refusals.js';
+import { concessionsOn } from '../../../policy/placement/refusals.js';
 import type { AdmissionFacts, PodFacts } from '../../../policy/types.js';
 import { stateKeys, type AdmissionRecord, type NodeRecord, type ObjectReference, type SchedulingDecision } from '../../types.js';
 import { watchLatency } from '../court/serviceLevels.js';
@@ -55,7 +55,7 @@ export function decide(state: Overlay, block: BlockContext, asker: string, admis
 
 /** By it the operator knows, when the emergency is over, which pods it had let in (ADR 14). */
 function emergencyOf(state: Overlay, { height, timestamp, policy }: BlockContext, facts: AdmissionFacts, node: string): Pick<SchedulingDecision, 'openedByGlass'> {
-  const opened = protocolAt(state, height) >= 2 ? openedByGlass(policy.set, { ...facts, time: timestamp }, state.read<NodeRecord>(stateKeys.node(node))!) : [];
+  const opened = protocolAt(state, height) >= 2 ? concessionsOn(policy.set, { ...facts, time: timestamp }, state.read<NodeRecord>(stateKeys.node(node))!).openedByGlass : [];
   return opened.length > 0 ? { openedByGlass: opened } : {};
 }
 

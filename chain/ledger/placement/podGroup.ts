@@ -34,6 +34,8 @@ const TRIAL_MS = 50;
 /** In one transaction, which keeps every validator busy until it is over; the largest size that a pod can ask for. */
 const MOST_AT_ONCE = 1_000;
 const MOST_NAMED = 256;
+/** Characters of their names and nodes: a receipt has 64 KiB, and says what they were let past besides. */
+const LONGEST_NAMED = 48_000;
 
 const groupPrefix = (namespace: string, group: string) => `group/${namespace}/${group}/`;
 const trialKey = (namespace: string, group: string) => `grouptrial/${namespace}/${group}`;
@@ -133,10 +135,12 @@ export function placeGroup(state: Overlay, block: BlockContext, asker: string, a
   }
   state.adopt(trial);
   forget(state, trialKey(object.namespace, name));
-  const isLong = isNew && attempt.placed.length > MOST_NAMED;
-  const placed = attempt.placed.map(({ admission: { facts: { object: { uid: podUid, name: podName } } }, choice: { node } }) => (isLong ? { podUid } : { podUid, name: podName, node }));
-  return { placed, choice: attempt.placed.find(({ admission: { facts } }) => facts.object.uid === object.uid)!.choice };
+  const named = attempt.placed.map(({ admission: { facts: { object: { uid: podUid, name: podName } } }, choice: { node } }) => ({ podUid, name: podName, node }));
+  return { placed: isNew ? fitting(named) : named, choice: attempt.placed.find(({ admission: { facts } }) => facts.object.uid === object.uid)!.choice };
 }
+
+const fitting = (named: GroupChoice['placed']): GroupChoice['placed'] =>
+  named.length > MOST_NAMED || JSON.stringify(named).length > LONGEST_NAMED ? named.map(({ podUid }) => ({ podUid })) : named;
 
 function waitingWhole(group: string, { placed, victims, without }: Attempt): Choice {
   if (without) return { ...without.choice, message: `waiting: group ${group} is placed whole, and its pod ${without.name} is ${without.choice.message}` };
