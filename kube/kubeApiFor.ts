@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import path from 'node:path';
+import { podEnvironment } from './config.js';
 import { HttpsKubeApi, type KubeAccess, type KubeApi } from './kubeApi.js';
 import { kubeApiFromFile } from './kubeApiFromFile.js';
 import { KubeError } from './kubeError.js';
@@ -11,8 +12,7 @@ const ACCOUNT_FOLDER = '/var/run/secrets/kubernetes.io/serviceaccount';
 /** Throws what kubeApiFromFile or podAccess throws. `warned`: as HttpsKubeApi has it. */
 export function kubeApiFor(kubeconfig: string | undefined, warned?: (warning: string) => void): KubeApi {
   if (kubeconfig !== undefined) return kubeApiFromFile(kubeconfig, warned);
-  // eslint-disable-next-line no-restricted-properties -- where the API server is, Kubernetes tells every pod in its environment; nobody configures it
-  return new HttpsKubeApi(podAccess(ACCOUNT_FOLDER, process.env), warned);
+  return new HttpsKubeApi(podAccess(ACCOUNT_FOLDER, podEnvironment()), warned);
 }
 
 /** As every pod is given it: token and authority are files that the kubelet renews, the address is in the environment. Throws KubeError 'NoCluster'. */
