@@ -7,10 +7,9 @@ import { narrow } from './regions.js';
 import { exceptingFor, NO_EXCEPTIONS, type Excepting } from './exceptions.js';
 import type { Bounds } from './expressionVariables.js';
 import { endsOfPod, type FlowEnds, type Question } from './question.js';
-import { decideFlow, type FlowFinding } from './trafficLight/decideFlow.js';
+import { decideFlow, SEVERITY, type FlowFinding } from './trafficLight/decideFlow.js';
 import { protocolOf, type AdmissionFacts, type DataFacts, type FlowDecision, type Light, type NodeFacts, type PolicySet, type RuleEvaluation, type Verdict, type Violation } from './types.js';
 
-const SEVERITY: readonly Light[] = ['Green', 'Yellow', 'Red'];
 const worst = (flows: readonly FlowDecision[]): Light => SEVERITY[Math.max(0, ...flows.map(({ light }) => SEVERITY.indexOf(light)))]!;
 
 interface Findings {

@@ -76,19 +76,19 @@ export function judge(set: PolicySet, running: RunningPod): Judgement {
   return graver(now.remedy, admitted.remedy) === now.remedy ? now : admitted;
 }
 
-const pinned = (facts: AdmissionFacts, pinnedRegions: string[] | null): AdmissionFacts => ({ ...facts, pod: { ...facts.pod!, pinnedRegions } });
+const pinned = (facts: AdmissionFacts, region: string): AdmissionFacts => ({ ...facts, pod: { ...facts.pod!, pinnedRegions: [region] } });
 
 /** Whether another pod like it would be admitted, and allowed in some region. */
 function isMovable(set: PolicySet, facts: AdmissionFacts): boolean {
   const isAllowed = (asked: AdmissionFacts) => evaluate(set, asked).decision === 'allow';
-  return isAllowed(facts) && (facts.pod!.pinnedRegions ?? PLACES).some((region) => isAllowed(pinned(facts, [region])));
+  return isAllowed(facts) && (facts.pod!.pinnedRegions ?? PLACES).some((region) => isAllowed(pinned(facts, region)));
 }
 
 /** By all its violations, however many: enough that are only reported must not hide one that cuts it off. */
 function judgeAs(set: PolicySet, running: RunningPod): Judgement {
   const { facts, region, node, time } = running;
   const now = { ...facts, time };
-  const whole = evaluate(set, region === undefined ? now : pinned(now, [region]), { whole: true, ...(node ? { node } : {}) });
+  const whole = evaluate(set, region === undefined ? now : pinned(now, region), { whole: true, ...(node ? { node } : {}) });
   const verdict = { ...whole, violations: whole.violations.slice(0, MAX_LISTED) };
   if (verdict.decision === 'allow') return { verdict, remedy: 'none' };
   const movable = isMovable(set, now);

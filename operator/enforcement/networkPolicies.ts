@@ -3,7 +3,7 @@ import { LABELS, REGIONS, RUNTIME_LABELS } from '../../api/labels.js';
 import { recipientFault } from '../../api/noticeRecipient.js';
 import { lightTowards } from '../../policy/evaluate.js';
 import { ENCRYPTION_LABEL } from '../../policy/question.js';
-import { strictestOf } from '../../policy/trafficLight/decideFlow.js';
+import { SEVERITY, strictestOf } from '../../policy/trafficLight/decideFlow.js';
 import { endOf } from '../../policy/trafficLight/endOf.js';
 import { minutesOf } from '../../policy/trafficLight/flowConditions.js';
 import type { AdmissionFacts, FlowDecision, Light, Obligation, PolicySet } from '../../policy/types.js';
@@ -118,7 +118,6 @@ export function labelsAskedFor(set: PolicySet): ReadonlySet<string> | undefined 
   return new Set([ENCRYPTION_LABEL, ...selectors.flatMap(({ matchLabels = {}, matchExpressions = [] }) => [...Object.keys(matchLabels), ...matchExpressions.map(({ key }) => key)])]);
 }
 
-const SEVERITY: readonly Light[] = ['Green', 'Yellow', 'Red'];
 /** Of pods that one selector cannot tell apart, what the strictest of them is bound by. */
 function strictest(flows: readonly Flow[]): Flow {
   const closed = flows.find(({ open }) => !open);

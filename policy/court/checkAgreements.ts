@@ -15,6 +15,10 @@ export function inForce(agreement: Agreement, time: number): boolean {
   return agreement.state === 'InForce' && Date.parse(agreement.spec.terms.validFrom) <= time && time < Date.parse(agreement.spec.terms.validUntil);
 }
 
+/** Agreements that require the policy unchanged (docs/adr/0003): from their deployment on, also before they begin. */
+export const requiredBy = ({ agreements }: PolicySet, policy: string): string[] =>
+  agreements.filter(({ state, spec }) => state === 'InForce' && spec.terms.requiredPolicies.includes(policy)).map(({ name }) => name);
+
 function notInForce(agreement: Agreement, time: number): Violation {
   const { validFrom, validUntil } = agreement.spec.terms;
   const why = agreement.state !== 'InForce' ? `it is ${agreement.state}` : time < Date.parse(validFrom) ? `it begins at ${validFrom}` : `it ended at ${validUntil}`;

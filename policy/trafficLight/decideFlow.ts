@@ -88,7 +88,8 @@ function decidedBy({ rule: { name, spec } }: CompiledTrafficRule, question: Ques
   return { flow, outcome: failed ? 'error' : 'violation', violation };
 }
 
-const SEVERITY: readonly Light[] = ['Green', 'Yellow', 'Red'];
+/** From the mildest to the worst. */
+export const SEVERITY: readonly Light[] = ['Green', 'Yellow', 'Red'];
 const severity = ({ flow }: FlowFinding) => SEVERITY.indexOf(flow.light);
 
 /** The first of the worst decides, and what Yellow ones oblige to adds up. */

@@ -158,8 +158,9 @@ function policies(predicates: readonly ReceiptPredicate[], agreement: AgreementT
   const cutShort = predicates.filter(isUntold);
   const acted = enforced(predicates).filter(({ policy }) => policy !== 'NotCertified');
   const names = unique([...verdicts.keys(), ...acted.map(({ policy }) => policy), ...(agreement?.requiredPolicies ?? [])]);
-  const opened = new Set(excepted(predicates).flatMap((predicate) => detailsOf(predicate).exceptions!.map(({ policy }) => (policy === 'default' ? WITHOUT_RULE : policy))));
-  const mayBeAny = excepted(predicates).some((predicate) => detailsOf(predicate).exceptionsLeftOut !== undefined);
+  const past = excepted(predicates).map(detailsOf);
+  const opened = new Set(past.flatMap((details) => details.exceptions!.map(({ policy }) => nameOf('TrafficRule', policy))));
+  const mayBeAny = past.some(({ exceptionsLeftOut }) => exceptionsLeftOut !== undefined);
   return names.map((name): Finding => {
     const remedied = acted.filter(({ policy }) => policy === name).map(({ predicate }) => predicate);
     const against = verdicts.get(name) ?? { refused: [], allowed: [], regulations: [] };

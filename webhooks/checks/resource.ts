@@ -14,6 +14,7 @@ import { exceptionSignatureErrors } from '../../chain/client/exceptionSignatures
 import { hashOfJson } from '../../chain/client/hashOfJson.js';
 import { proposalSignatureErrors } from '../../chain/client/proposalObject.js';
 import { foreignRegions } from '../../policy/contradictions.js';
+import { requiredBy } from '../../policy/court/checkAgreements.js';
 import { idleRules } from '../../policy/idleRules.js';
 import { missingApprovals } from '../../policy/missingApprovals.js';
 import { asCreated } from '../../policy/pod/asCreated.js';
@@ -59,10 +60,6 @@ function meaningErrors(resource: Resource, chainId: string): FieldError[] {
       return [];
   }
 }
-
-/** Agreements that require the policy unchanged (docs/adr/0003): from their deployment on, also before they begin. */
-const requiredBy = ({ agreements }: PolicySet, policy: string): string[] =>
-  agreements.filter(({ state, spec }) => state === 'InForce' && spec.terms.requiredPolicies.includes(policy)).map(({ name }) => name);
 
 /** Without its finalizer an object could be gone from the cluster while it stays in force on the ledger. */
 function finalizerGuards({ operation, user, name, object, oldObject, kind }: AdmissionRequest, { operatorUser }: CheckContext): Violation[] {

@@ -9,20 +9,18 @@ import type { Overlay } from '../state.js';
 import { withCause, withoutCause } from './causes.js';
 
 const removals = (state: Overlay) => state.records<RemovalRecord>(governanceKeys.removal(''));
-const removedTpms = (state: Overlay): ReadonlySet<string> => new Set(removals(state).flatMap(({ keyHash }) => keyHash ?? []));
-const hasOneOf = (tpms: ReadonlySet<string>, node: NodeRecord | undefined): boolean => node?.attested !== undefined && tpms.has(node.attested.keyHash);
 
 /** By this name, or by the TPM that a node has. */
 export function isRemoved(state: Overlay, subject: string): boolean {
   if (state.read(governanceKeys.removal(subject)) !== undefined) return true;
-  const tpms = removedTpms(state);
-  return tpms.size > 0 && subject.startsWith('node/') && hasOneOf(tpms, state.read<NodeRecord>(subject));
+  const attested = subject.startsWith('node/') ? state.read<NodeRecord>(subject)?.attested : undefined;
+  return attested !== undefined && removals(state).some(({ keyHash }) => keyHash === attested.keyHash);
 }
 
 /** Whatever was removed and not taken back, and nodes that have its TPM under another name: one question instead of one for each node. */
 export function removedSubjects(state: Overlay): ReadonlySet<string> {
-  const tpms = removedTpms(state);
-  const renamed = tpms.size === 0 ? [] : state.records<NodeRecord>('node/').filter((node) => hasOneOf(tpms, node));
+  const tpms = new Set(removals(state).flatMap(({ keyHash }) => keyHash ?? []));
+  const renamed = tpms.size === 0 ? [] : state.records<NodeRecord>('node/').filter(({ attested }) => attested && tpms.has(attested.keyHash));
   return new Set([...removals(state).map(({ subject }) => subject), ...renamed.map(({ name }) => `node/${name}`)]);
 }
 

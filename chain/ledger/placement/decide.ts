@@ -1,7 +1,6 @@
 // Writes the decision that places a pod, with what follows from it: the fee, the node's resources, the lease of its storage, its owner's state (agreement 1.1, 1.3).
-import { concessionsOn } from '../../../policy/placement/refusals.js';
 import type { AdmissionFacts, PodFacts } from '../../../policy/types.js';
-import { stateKeys, type AdmissionRecord, type NodeRecord, type ObjectReference, type SchedulingDecision } from '../../types.js';
+import { stateKeys, type AdmissionRecord, type ObjectReference, type SchedulingDecision } from '../../types.js';
 import { watchLatency } from '../court/serviceLevels.js';
 import { payFee } from '../fees/fees.js';
 import { openLease } from '../fees/leases.js';
@@ -13,6 +12,7 @@ import type { Overlay } from '../state.js';
 import { advanceOwner, ownerOf } from '../workloads/workloadState.js';
 import { allocate } from './allocation.js';
 import type { Choice } from './choose.js';
+import { concessionsOf } from './concessions.js';
 import { forgetNomination } from './nominated.js';
 import { recordPlaced } from './placedPods.js';
 
@@ -54,8 +54,8 @@ export function decide(state: Overlay, block: BlockContext, asker: string, admis
 }
 
 /** By it the operator knows, when the emergency is over, which pods it had let in (ADR 14). */
-function emergencyOf(state: Overlay, { height, timestamp, policy }: BlockContext, facts: AdmissionFacts, node: string): Pick<SchedulingDecision, 'openedByGlass'> {
-  const opened = protocolAt(state, height) >= 2 ? concessionsOn(policy.set, { ...facts, time: timestamp }, state.read<NodeRecord>(stateKeys.node(node))!).openedByGlass : [];
+function emergencyOf(state: Overlay, block: BlockContext, facts: AdmissionFacts, node: string): Pick<SchedulingDecision, 'openedByGlass'> {
+  const opened = protocolAt(state, block.height) >= 2 ? concessionsOf(state, block, facts, node).openedByGlass : [];
   return opened.length > 0 ? { openedByGlass: opened } : {};
 }
 

@@ -1,5 +1,6 @@
 // Which changes of a policy set in force the validators would not take. Pure.
 import { hashOfJson } from '../../../chain/client/hashOfJson.js';
+import { requiredBy } from '../../../policy/court/checkAgreements.js';
 import { missingApprovals } from '../../../policy/missingApprovals.js';
 import type { PolicySet } from '../../../policy/types.js';
 import { oneLine } from '../../bpci/table.js';
@@ -9,9 +10,9 @@ const namesake = <T extends { name: string }>(list: readonly T[] | undefined, na
 /** Policies in force that would be changed or removed though an agreement requires them unchanged (ADR 3). */
 function pinned(before: PolicySet, wanted: PolicySet) {
   return before.policies.flatMap((policy) => {
-    const agreement = before.agreements.find(({ state, spec }) => state === 'InForce' && spec.terms.requiredPolicies.includes(policy.name));
+    const [agreement] = requiredBy(before, policy.name);
     const then = namesake(wanted.policies, policy.name);
-    return !agreement || (then && hashOfJson(then.spec) === hashOfJson(policy.spec)) ? [] : [{ policy, agreement: agreement.name, change: then ? 'change' : 'remove' }];
+    return !agreement || (then && hashOfJson(then.spec) === hashOfJson(policy.spec)) ? [] : [{ policy, agreement, change: then ? 'change' : 'remove' }];
   });
 }
 
