@@ -1,7 +1,7 @@
 import path from 'node:path';
 import { beforeEach, expect, it, vi } from 'vitest';
 import { KubeError } from '../../kube/kubeError.js';
-import { anAgreement, anException, aPolicy, aPolicySet, aRule, euOnly, NOON, someFacts } from '../../policy/testing/builders.js';
+import { aCluster, anAgreement, anException, aPolicy, aPolicySet, aRule, euOnly, NOON, someFacts } from '../../policy/testing/builders.js';
 import type { PolicySet } from '../../policy/types.js';
 import { CliError } from '../bpci/cliError.js';
 import { addDiffPolicyCommand } from './diffPolicyCommand.js';
@@ -112,6 +112,12 @@ it('fails for a change of a policy that an agreement in force requires', async (
 
 it('refuses to remove what is not in force', async () => {
   expect(await diff(cutting, '--remove')).toEqual({ exitCode: 2, text: expect.stringContaining('BisoPolicy prod is not in force') as string });
+});
+
+it('does not say of an EncCluster that removing it changes nothing', async () => {
+  const cluster = aCluster('eu-cluster');
+  world.set = aPolicySet({ clusters: [cluster] });
+  expect(await diff(manifest('EncCluster', cluster), '--remove')).toEqual({ exitCode: 2, text: expect.stringContaining('nothing is enforced in its namespaces') as string });
 });
 
 it('keeps the exception in force whose edit lacks approvals, and says so', async () => {

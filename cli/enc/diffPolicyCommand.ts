@@ -62,11 +62,13 @@ function changedBy(manifests: readonly Manifest[], networks: Networks): Networks
   return changed.length === 0 ? networks : new Map([...networks, ...changed.map(network)]);
 }
 
-/** Throws CliError when one is not in force: a misspelt name would seem to change nothing. */
+/** Throws CliError for what would seem to change nothing: a misspelt name, or an EncCluster. */
 function without(set: PolicySet, manifests: readonly Manifest[]): PolicySet {
   const inForce: Record<string, readonly { name: string }[] | undefined> = { EncCluster: set.clusters, Agreement: set.agreements, BisoPolicy: set.policies, TrafficRule: set.rules, PolicyException: set.exceptions };
   const absent = manifests.find(({ kind, metadata }) => !inForce[kind]?.some(({ name }) => name === metadata.name));
   if (absent) throw new CliError(`${absent.file}: ${absent.kind} ${absent.metadata.name} is not in force, so it cannot be removed; kubectl enc status names what is`);
+  const cluster = manifests.find(({ kind }) => kind === 'EncCluster');
+  if (cluster) throw new CliError(`${cluster.file}: without EncCluster ${cluster.metadata.name} nothing is enforced in its namespaces, so there are no lights to compare; leave it out`);
   const kept = <T extends { name: string }>(kind: string, list: readonly T[]): T[] => list.filter(({ name }) => !manifests.some((manifest) => manifest.kind === kind && manifest.metadata.name === name));
   return {
     ...set,

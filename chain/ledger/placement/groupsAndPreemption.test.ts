@@ -192,3 +192,14 @@ it.each([
   for (const name of names) admit(name, { cpuMillis: cpus(), constraints: { group: { name: 'ring', size: 400 }, awayFromPods } });
   expect(names.map((name) => chain.place(name)).at(-1)).toMatchObject({ code: 'Waiting', reason: expect.stringMatching(reason) as string });
 }, 60_000);
+
+it.each([[8, ['name', 'node', 'podUid']], [240, ['podUid']]])('the receipt of a group of 200 with names of %i characters has room for %j of each', (length, members) => {
+  chain = new ReadyChain({}, testGenesis({ protocol: 2 }));
+  chain.run('node-operator', 'node.commit', nodeCommit('eu-2', { pods: 250 }));
+  chain.run('operator', 'node.report', nodeReport('eu-2'));
+  const names = Array.from({ length: 200 }, (_, index) => `g-${index}`);
+  for (const name of names) chain.admit(name, { object: { ...chain.facts(name).object, name: name.padEnd(length, 'x') }, pod: { ...podFacts().pod!, cpuMillis: 1, memoryBytes: 1, constraints: { group: { name: 'ring', size: 200 } } } });
+  const { code, details } = names.map((name) => chain.place(name)).at(-1)!;
+  const { group } = details as { group: object[] };
+  expect([code, group.length, Object.keys(group[0]!).sort()]).toEqual(['Placed', 200, members]);
+}, 60_000);
