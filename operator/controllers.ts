@@ -121,12 +121,13 @@ export function createControllers(parts: Parts) {
 
   const namespaceLabels = (name: string) => informers.namespaces.get(name)?.metadata.labels;
   const allNamespaces = () => informers.namespaces.list().map(({ metadata: { name, labels = {} } }) => ({ name, labels }));
-  const stillRuns = (cluster: string) => podUnder(cluster, { set: client.policySet(), running: parts.running, namespaceLabels });
+  const clusterRef = (pod: KubeObject) => informers.workloads.get(workloadKeyOf(pod) ?? '')?.spec.clusterRef;
+  const stillRuns = (cluster: string) => podUnder(cluster, { set: client.policySet(), running: parts.running, namespaceLabels, clusterRef });
   const encClusters = resource(informers.encClusters, encClusterKind({ client, policies, validators, stillRuns, namespaces: allNamespaces }), WORKERS.resource);
-  const agreements = resource(informers.agreements, agreementKind(client, policies), WORKERS.resource);
+  const agreements = resource(informers.agreements, agreementKind({ client, policies, now: parts.now }), WORKERS.resource);
   const bisoPolicies = resource(informers.bisoPolicies, policyObjectKind<BisoPolicy>('BisoPolicy', { policies, now: parts.now }), WORKERS.resource);
   const trafficRules = resource(informers.trafficRules, policyObjectKind<TrafficRule>('TrafficRule', { policies, now: parts.now }), WORKERS.resource);
-  const policyExceptions = resource(informers.policyExceptions, policyObjectKind<PolicyException>('PolicyException', { policies, now: parts.now }), WORKERS.resource);
+  const policyExceptions = resource(informers.policyExceptions, policyObjectKind<PolicyException>('PolicyException', { policies, now: parts.now, policySet: () => client.policySet() }), WORKERS.resource);
   const receipts = new LatestReceipts();
   const proposals = resource(informers.proposals, instructedKind(proposalParts, { client, latest: receipts }), WORKERS.resource);
   const disputes = resource(informers.disputes, instructedKind(disputeParts, { client, latest: receipts }), WORKERS.resource);

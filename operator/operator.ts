@@ -236,7 +236,8 @@ export class Operator {
       encClusters.addAll();
       agreements.addAll();
       workloads.addAll();
-      for (const { controller, refusals } of [bisoPolicies, trafficRules, policyExceptions]) for (const key of refusals.keys()) controller.queue.add(key);
+      policyExceptions.addAll();
+      for (const { controller, refusals } of [bisoPolicies, trafficRules]) for (const key of refusals.keys()) controller.queue.add(key);
       waiting.somethingChanged();
       this.#watch.policies();
     });

@@ -3,28 +3,28 @@ import type { ExceptionApproval, PolicyExceptionSpec } from '../api/index.js';
 import { approversOf } from './exceptions.js';
 import type { PolicySet } from './types.js';
 
-function missing(spec: PolicyExceptionSpec, of: string, approval: ExceptionApproval | undefined, without: string): string | undefined {
-  if (!approval) return `${of} ${without}; the validators will not take this exception`;
+function missing(spec: PolicyExceptionSpec, of: string, approval: ExceptionApproval | undefined, without: string, so: string): string | undefined {
+  if (!approval) return `${of} ${without}; ${so}`;
   if (approversOf(spec, approval)) return undefined;
   const signed = approval.approvers.filter(({ publicKey }) => spec.approvals?.some((given) => given.publicKey === publicKey)).length;
   const names = approval.approvers.map(({ name }) => name).join(', ');
-  return `${of} asks for ${approval.required} signatures of ${names}, ${signed} are there; the validators will not take this exception before the others are (kubectl enc exception sign)`;
+  return `${of} asks for ${approval.required} signatures of ${names}, ${signed} are there; ${so} before the others are (kubectl enc exception sign)`;
 }
 
-/** One sentence for each target that is not there, has no such rule, allows none, or is not signed for by enough; none when all is well. */
-export function missingApprovals(set: PolicySet, spec: PolicyExceptionSpec): string[] {
+/** One sentence for each target that is not there, has no such rule, allows none, or is not signed for by enough; none when all is well. `so`: what follows. */
+export function missingApprovals(set: PolicySet, spec: PolicyExceptionSpec, so = 'the validators will not take this exception'): string[] {
   if (spec.breakGlass) {
     const { cluster } = spec.breakGlass;
     const found = set.clusters.find(({ name }) => name === cluster);
-    if (!found) return [`EncCluster ${cluster} is not registered; the validators will not take this exception`];
-    return [missing(spec, `EncCluster ${cluster}`, found.spec.breakGlass, 'was registered without spec.breakGlass')].filter((text) => text !== undefined);
+    if (!found) return [`EncCluster ${cluster} is not registered; ${so}`];
+    return [missing(spec, `EncCluster ${cluster}`, found.spec.breakGlass, 'was registered without spec.breakGlass', so)].filter((text) => text !== undefined);
   }
   return (spec.targets ?? []).flatMap(({ kind, name, rules = [] }) => {
     const found = (kind === 'BisoPolicy' ? set.policies : set.rules).find((member) => member.name === name);
-    if (!found) return [`${kind} ${name} is not in force; the validators will not take this exception`];
+    if (!found) return [`${kind} ${name} is not in force; ${so}`];
     const known = 'rules' in found.spec ? found.spec.rules.map((rule) => rule.name) : [];
     const unknown = rules.find((rule) => !known.includes(rule));
-    if (unknown !== undefined) return [`${kind} ${name} has no rule ${unknown}; its rules are ${known.join(', ')}; the validators will not take this exception`];
-    return missing(spec, `${kind} ${name}`, found.spec.exceptionApproval, 'allows no exceptions, for it has no spec.exceptionApproval') ?? [];
+    if (unknown !== undefined) return [`${kind} ${name} has no rule ${unknown}; its rules are ${known.join(', ')}; ${so}`];
+    return missing(spec, `${kind} ${name}`, found.spec.exceptionApproval, 'allows no exceptions, for it has no spec.exceptionApproval', so) ?? [];
   });
 }

@@ -1,15 +1,13 @@
 // Agreements: drafts until their parties have signed, then the ledger's.
 import type { Agreement } from '../../api/index.js';
-import type { ChainClient } from '../../chain/client/types.js';
-import type { PolicySetReader } from '../ledger/policySetReader.js';
 import type { ResourceKind } from '../reconcile/resourceReconciler.js';
 import { plan, status } from './decide.js';
-import { gather, type SeenAgreement } from './gather.js';
+import { gather, type AgreementSources, type SeenAgreement } from './gather.js';
 
-export function agreementKind(client: ChainClient, policies: PolicySetReader): ResourceKind<Agreement, SeenAgreement> {
+export function agreementKind(sources: AgreementSources): ResourceKind<Agreement, SeenAgreement> {
   return {
     kind: 'Agreement',
-    gather: (object, refused, minHeight) => gather({ client, policies }, object, refused, minHeight),
+    gather: (object, refused, minHeight) => gather(sources, object, refused, minHeight),
     plan,
     status,
   };

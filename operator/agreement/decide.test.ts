@@ -11,8 +11,9 @@ interface Case {
   onLedger?: { uid?: string; generation?: number; state?: AgreementState };
   otherTerms?: boolean;
   refused?: boolean;
+  beginsInMs?: number;
 }
-function seen({ signed = true, deleting, onLedger, otherTerms = false, refused }: Case): SeenAgreement {
+function seen({ signed = true, deleting, onLedger, otherTerms = false, refused, beginsInMs = 0 }: Case): SeenAgreement {
   const object = sample('Agreement');
   Object.assign(object.metadata, { uid: 'u', generation: 3, finalizers: [FINALIZER], ...(deleting ? { deletionTimestamp: 'now' } : {}) });
   if (signed) object.spec.signatures.push({ party: 'processor', signature: 'b'.repeat(128) });
@@ -22,6 +23,7 @@ function seen({ signed = true, deleting, onLedger, otherTerms = false, refused }
     hash: 'hash',
     member: onLedger && { kind: 'Agreement', name, uid: 'u', generation: 3, hash: 'spec', state: 'InForce', ...onLedger },
     otherTerms,
+    beginsInMs,
     record: onLedger && { agreementId: 'a', version: '1.0', name, state: 'InForce', height: 5, terminatedBy: [] },
     policyHeight: 7,
     refused: refused ? { generation: 3, policyHeight: 7, code: 'NotPermitted', reason: 'only its parties can terminate it' } : undefined,
@@ -44,6 +46,7 @@ describe('plan', () => {
     ['deleted in force: held until its parties end it', { deleting: true, onLedger: { generation: 2 }, refused: true }, []],
   ])('%s', (_name, one, steps) => expect(did(one)).toEqual(steps));
 
+  it.each([{}, { onLedger: {} }])('looks again when it begins: %j', (one) => expect(plan(seen({ ...one, beginsInMs: 5_000 })).againMs).toBe(5_000));
   it('names who must sign', () => expect(plan(seen({ signed: false })).why).toBe('a draft: processor must sign'));
 });
 
@@ -52,6 +55,7 @@ describe('status', () => {
     ['draft', { signed: false }, 'Draft', ['Accepted=False/MissingSignatures', 'Ready=False/Draft']],
     ['sent', {}, 'Draft', ['Accepted=Unknown/Pending', 'Ready=Unknown/Pending']],
     ['in force', { onLedger: {} }, 'InForce', ['Accepted=True/Finalised', 'Ready=True/InForce']],
+    ['before it begins', { onLedger: {}, beginsInMs: 5_000 }, 'InForce', ['Accepted=True/Finalised', 'Ready=False/NotYetValid']],
     ['expired', { onLedger: { state: 'Expired' } }, 'Expired', ['Accepted=True/Finalised', 'Ready=False/Expired']],
     ['refused', { refused: true }, 'Rejected', ['Accepted=False/NotPermitted', 'Ready=False/Refused']],
     ['other terms are in force under its name and uid', { onLedger: {}, otherTerms: true, refused: true }, 'Rejected', ['Accepted=False/NotPermitted', 'Ready=False/Refused']],

@@ -3,7 +3,7 @@ import { missingSignatures } from '../../api/agreementSubject.js';
 import type { ConditionInput } from '../../api/conditions.js';
 import type { Agreement } from '../../api/index.js';
 import { hasFinalizer } from '../runtime/finalizers.js';
-import { transaction, type Plan, type Step } from '../reconcile/plan.js';
+import { transaction, until, type Plan, type Step } from '../reconcile/plan.js';
 import { deletionConditions, isInSync, planRegistration, registrationConditions } from '../reconcile/registration.js';
 import type { StatusPart } from '../reconcile/resourceReconciler.js';
 import type { SeenAgreement } from './gather.js';
@@ -20,18 +20,25 @@ export function plan(seen: SeenAgreement): Plan {
   const missing = missingSignatures(object.spec);
   if (object.metadata.deletionTimestamp === undefined && (needsNothing(seen) || missing.length > 0)) {
     const hold: Step[] = hasFinalizer(object) ? [] : [{ do: 'addFinalizer' }];
-    return {
+    return until(seen.beginsInMs, {
       steps: hold,
       why: missing.length > 0 && !isDeployed(seen) ? `a draft: ${missing.join(' and ')} must sign` : `on the ledger it is ${member?.state}`,
-    };
+    });
   }
-  return planRegistration({
+  const decided = planRegistration({
     object,
     onLedger: onLedgerOf(seen),
     refused,
     put: transaction('agreement.deploy', { name, uid, generation, spec: object.spec }),
     remove: transaction('agreement.terminate', { name, uid, reason: 'the Agreement was deleted from the cluster' }),
   });
+  return until(seen.beginsInMs, decided);
+}
+
+function readiness({ object: { spec: { terms } }, member, beginsInMs }: SeenAgreement): ConditionInput {
+  if (member!.state !== 'InForce') return { type: 'Ready', status: 'False', reason: member!.state!, message: `it has ended: ${member!.state}` };
+  if (beginsInMs > 0) return { type: 'Ready', status: 'False', reason: 'NotYetValid', message: `it binds its parties, and covers workloads from ${terms.validFrom}` };
+  return { type: 'Ready', status: 'True', reason: 'InForce', message: `in force until ${terms.validUntil}` };
 }
 
 function conditions(seen: SeenAgreement): ConditionInput[] {
@@ -46,7 +53,6 @@ function conditions(seen: SeenAgreement): ConditionInput[] {
   }
   if (object.metadata.deletionTimestamp !== undefined) return deletionConditions(member?.state === 'InForce' ? onLedgerOf(seen) : undefined, refused);
   if (!isDeployed(seen)) return registrationConditions({ object, onLedger: onLedgerOf(seen), refused }, '');
-  const inForce = member!.state === 'InForce';
   return [
     {
       type: 'Accepted',
@@ -54,12 +60,7 @@ function conditions(seen: SeenAgreement): ConditionInput[] {
       reason: 'Finalised',
       message: `deployed at height ${record?.height ?? 'unknown'}, signed by ${object.spec.parties.map(({ name }) => name).join(' and ')}`,
     },
-    {
-      type: 'Ready',
-      status: inForce ? 'True' : 'False',
-      reason: member!.state!,
-      message: inForce ? `in force until ${object.spec.terms.validUntil}` : `it has ended: ${member!.state}`,
-    },
+    readiness(seen),
   ];
 }
 

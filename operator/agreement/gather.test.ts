@@ -18,5 +18,5 @@ it.each<[string, AgreementSpec, boolean]>([
   expect(ledger.run('operator', 'agreement.deploy', agreementDeploy(name, { spec }))).toMatchObject({ code: 'Deployed' });
   const client = new MemoryChain(ledger);
   const object = { ...sample('Agreement'), metadata: { name, uid }, spec: agreementSpec() };
-  expect(await gather({ client, policies: new PolicySetReader(client) }, object, () => undefined)).toMatchObject({ member: { uid }, otherTerms });
+  expect(await gather({ client, policies: new PolicySetReader(client), now: () => 0 }, object, () => undefined)).toMatchObject({ member: { uid }, otherTerms });
 });

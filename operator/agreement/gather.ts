@@ -18,6 +18,15 @@ export interface SeenAgreement {
   record: AgreementRecord | undefined;
   policyHeight: number;
   refused: Refused | undefined;
+  /** ms until its terms begin to hold, 0 or less when they have. */
+  beginsInMs: number;
+}
+
+export interface AgreementSources {
+  client: ChainClient;
+  policies: PolicySetReader;
+  /** What time it is for the validators, ms since the epoch. */
+  now: () => number;
 }
 
 /** A member's own hash is over the signatures, too, which may be in another order. */
@@ -27,7 +36,7 @@ async function hashOfTerms(client: ChainClient, member: PolicySetMember, minHeig
 }
 
 export async function gather(
-  { client, policies }: { client: ChainClient; policies: PolicySetReader },
+  { client, policies, now }: AgreementSources,
   object: Agreement,
   refused: (policyHeight: number) => Refused | undefined,
   minHeight?: number,
@@ -36,5 +45,5 @@ export async function gather(
   const { member, policyHeight } = await policies.member('Agreement', object.metadata.name, minHeight);
   const { value: record } = await client.getState<AgreementRecord>(stateKeys.agreement(hash), minHeight === undefined ? {} : { minHeight });
   const otherTerms = member !== undefined && member.hash !== hashOfJson(object.spec) && (await hashOfTerms(client, member, policyHeight)) !== hash;
-  return { object, hash, member, otherTerms, record, policyHeight, refused: refused(policyHeight) };
+  return { object, hash, member, otherTerms, record, policyHeight, refused: refused(policyHeight), beginsInMs: Date.parse(object.spec.terms.validFrom) - now() };
 }

@@ -20,7 +20,7 @@ export interface SeenEncCluster {
   /** No block came for longer than blocks can take. */
   stalled: boolean;
   nodes: { total: number; ready: number };
-  /** While it is being deleted: namespace/name of a pod under it that belongs to no Workload, of which the ledger does not ask before it lets the cluster go. */
+  /** While it is being deleted: namespace/name of a pod under it that belongs to none of its Workloads, of which the ledger does not ask before it lets the cluster go. */
   stillRuns: string | undefined;
   /** While the ledger does not have it: which namespaces it would take out of enforcement. Admission refuses that, but may have been open. */
   takes: string | undefined;

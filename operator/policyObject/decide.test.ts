@@ -104,3 +104,8 @@ describe('status', () => {
     expect(conditionsOf({ onLedger: ['u', 2] }, { observedGeneration: 2, policyHeight: 3, hash: 'h' })).toMatchObject({ policyHeight: 3 });
   });
 });
+
+it('an exception whose policy has gone, or names other approvers, is not Ready', () => {
+  const { state, conditions } = status({ ...seen({ kind: 'PolicyException', onLedger: ['u', 2], leftMs: 5_000 }), unapproved: ['BisoPolicy eu is not in force'] }, {});
+  expect([state, conditions.find(({ type }) => type === 'Ready')]).toEqual(['Active', { type: 'Ready', status: 'False', reason: 'TargetChanged', message: 'BisoPolicy eu is not in force' }]);
+});

@@ -1,6 +1,7 @@
 // Decides what a BisoPolicy, TrafficRule or PolicyException needs to be in force as its spec says, and what its status is.
+import type { ConditionInput } from '../../api/conditions.js';
 import type { PolicyException, PolicyExceptionStatus } from '../../api/index.js';
-import { transaction, type Plan, type TransactionStep } from '../reconcile/plan.js';
+import { transaction, until, type Plan, type TransactionStep } from '../reconcile/plan.js';
 import { isInSync, planRegistration, registrationConditions } from '../reconcile/registration.js';
 import type { StatusPart } from '../reconcile/resourceReconciler.js';
 import type { SeenPolicyObject } from './gather.js';
@@ -19,32 +20,33 @@ function transactions({ object, member }: SeenPolicyObject): { put: TransactionS
   }
 }
 
-const [SECOND_MS, DAY_MS] = [1_000, 86_400_000];
-
 /** A vote changes the text on the ledger, and not the generation. */
 const onLedgerOf = ({ object, hash, member }: SeenPolicyObject) => (isInSync(object, member) && member!.hash !== hash ? undefined : member);
 
-/** Looks again when an exception ends: nothing else tells of it. */
 export function plan(seen: SeenPolicyObject): Plan {
   const { object, refused, leftMs = 0 } = seen;
-  const decided = planRegistration({ object, onLedger: onLedgerOf(seen), refused, ...transactions(seen) });
-  return leftMs > 0 ? { againMs: Math.min(DAY_MS, Math.max(SECOND_MS, leftMs)), ...decided } : decided;
+  return until(leftMs, planRegistration({ object, onLedger: onLedgerOf(seen), refused, ...transactions(seen) }));
+}
+
+/** Of an exception that the ledger has. */
+function withoutEffect({ leftMs = 1, unapproved = [] }: SeenPolicyObject): Omit<ConditionInput, 'type'> | undefined {
+  if (leftMs <= 0) return { status: 'False', reason: 'Expired', message: 'spec.expiresAt is past: delete it, or give it a later date and have it signed again' };
+  return unapproved.length === 0 ? undefined : { status: 'False', reason: 'TargetChanged', message: unapproved.join('. ') };
 }
 
 /** They all have the same status; only exceptions expire. */
 export function status(seen: SeenPolicyObject, present: PolicyExceptionStatus): StatusPart<PolicyException> {
-  const { object, policyHeight, refused, leftMs = 1 } = seen;
+  const { object, policyHeight, refused } = seen;
   const member = onLedgerOf(seen);
   const inSync = isInSync(object, member);
   const known = present.hash === member?.hash && present.observedGeneration === object.metadata.generation ? present.policyHeight : undefined;
   const since = known ?? policyHeight;
   const beingDeleted = object.metadata.deletionTimestamp !== undefined && member?.uid === object.metadata.uid;
   const conditions = registrationConditions({ object, onLedger: member, refused }, `in force since policy height ${since}`);
-  const isOver = inSync && leftMs <= 0;
-  const over = { status: 'False' as const, reason: 'Expired', message: 'spec.expiresAt is past: delete it, or give it a later date and have it signed again' };
+  const idle = inSync ? withoutEffect(seen) : undefined;
   return {
-    state: isOver ? 'Expired' : inSync || beingDeleted ? 'Active' : refused ? 'Refused' : 'Pending',
+    state: idle?.reason === 'Expired' ? 'Expired' : inSync || beingDeleted ? 'Active' : refused ? 'Refused' : 'Pending',
     ...(inSync ? { policyHeight: since, hash: member!.hash } : {}),
-    conditions: conditions.map((one) => (isOver && one.type === 'Ready' ? { ...one, ...over } : one)),
+    conditions: conditions.map((one) => (one.type === 'Ready' ? { ...one, ...idle } : one)),
   };
 }

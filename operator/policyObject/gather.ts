@@ -2,6 +2,8 @@
 import type { BisoPolicy, PolicyException, TrafficRule } from '../../api/index.js';
 import { hashOfJson } from '../../chain/client/hashOfJson.js';
 import type { PolicySetMember } from '../../chain/types.js';
+import { missingApprovals } from '../../policy/missingApprovals.js';
+import type { PolicySet } from '../../policy/types.js';
 import type { PolicySetReader } from '../ledger/policySetReader.js';
 import type { Refused } from '../ledger/refusalMemory.js';
 
@@ -18,21 +20,25 @@ export interface SeenPolicyObject<R extends PolicyObject = PolicyObject> {
   refused: Refused | undefined;
   /** Of a PolicyException: ms until it ends, 0 or less when it has. */
   leftMs?: number;
+  /** Of a PolicyException: for which targets it does nothing as they are now, and why. */
+  unapproved?: string[];
 }
 
 export interface PolicyObjectSources {
   policies: PolicySetReader;
   /** What time it is for the validators, ms since the epoch. */
   now: () => number;
+  /** For PolicyExceptions. */
+  policySet?: () => PolicySet;
 }
 
 export async function gather<R extends PolicyObject>(
-  { policies, now }: PolicyObjectSources,
+  { policies, now, policySet }: PolicyObjectSources,
   object: R,
   refused: (policyHeight: number) => Refused | undefined,
   minHeight?: number,
 ): Promise<SeenPolicyObject<R>> {
   const { member, policyHeight } = await policies.member(object.kind, object.metadata.name, minHeight);
-  const left = object.kind === 'PolicyException' ? { leftMs: Date.parse(object.spec.expiresAt) - now() } : {};
+  const left = object.kind === 'PolicyException' ? { leftMs: Date.parse(object.spec.expiresAt) - now(), unapproved: policySet ? missingApprovals(policySet(), object.spec, 'this exception does nothing there') : [] } : {};
   return { object, hash: hashOfJson(object.spec), member, policyHeight, refused: refused(policyHeight), ...left };
 }
