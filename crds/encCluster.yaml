@@ -49,7 +49,7 @@ spec:
                     - rule: self == oldSelf
                       message: 'spec.clusterId cannot be changed: delete the EncCluster and register a new one'
                 regions:
-                  description: Regions in which the cluster has nodes (the plan, geographic_region).
+                  description: Regions in which the cluster has nodes (the plan, geographic_region). Only recorded; nodeSelector limits where pods are placed.
                   type: array
                   minItems: 1
                   maxItems: 4
@@ -60,7 +60,7 @@ spec:
                     type: string
                     enum: [US, EU, APAC, Global]
                 capabilities:
-                  description: What the cluster can run, for instance oci-containers (the plan, ExecutionCapability).
+                  description: What the cluster can run, for instance oci-containers (the plan, ExecutionCapability). Only recorded.
                   type: array
                   default: []
                   maxItems: 64
@@ -70,7 +70,7 @@ spec:
                     maxLength: 63
                     pattern: ^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$
                 complianceCertifications:
-                  description: Certifications held by the cluster's operator (the plan, ComplianceCertification).
+                  description: Certifications held by the cluster's operator (the plan, ComplianceCertification). Only recorded.
                   type: array
                   default: []
                   maxItems: 64
@@ -97,7 +97,7 @@ spec:
                         format: date-time
                         maxLength: 40
                 agreementBindings:
-                  description: Identifiers (spec.agreementId) of the Agreements the cluster is bound to (the plan, agreement_bindings).
+                  description: Identifiers (spec.agreementId) of the Agreements the cluster is bound to (the plan, agreement_bindings). Only recorded; requireAgreement makes workloads need one.
                   type: array
                   default: []
                   maxItems: 64
@@ -108,7 +108,7 @@ spec:
                     pattern: ^[A-Za-z0-9]([A-Za-z0-9._:-]*[A-Za-z0-9])?$
                 validators:
                   title: ValidatorSettings
-                  description: The validator set that certifies the cluster's operations (agreement 5.1).
+                  description: The validator set that certifies the cluster's operations (agreement 5.1). Only recorded; status.validators has the chain's own.
                   type: object
                   required: [size, endpoints]
                   x-kubernetes-validations:
@@ -150,7 +150,7 @@ spec:
                       pattern: ^[1-9][0-9]{0,5}(ms|s)$
                 relays:
                   title: RelaySettings
-                  description: Non-voting relays (agreement, Node Operators).
+                  description: Non-voting relays (agreement, Node Operators). Only recorded.
                   type: object
                   default: { count: 0, endpoints: [] }
                   x-kubernetes-validations:

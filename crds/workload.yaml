@@ -49,7 +49,7 @@ spec:
                   fieldPath: .destinationRegions
               properties:
                 clusterRef:
-                  description: Name of the EncCluster it runs in.
+                  description: Name of the EncCluster that enforces its namespace; it cannot be changed.
                   type: string
                   maxLength: 253
                   pattern: ^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$
@@ -159,7 +159,7 @@ spec:
                       x-kubernetes-list-type: set
                       items: { type: string, maxLength: 32, pattern: '^[A-Z][A-Z0-9-]{1,31}$' }
                     lawfulBasis:
-                      description: Ground on which the data is processed (GDPR Art. 6 names these).
+                      description: Ground on which the data is processed (GDPR Art. 6 names these). A note for readers; neither policies nor receipts have it.
                       type: string
                       enum: [consent, contract, legal-obligation, vital-interests, public-task, legitimate-interests]
                 agreementRefs:

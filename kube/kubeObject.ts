@@ -49,7 +49,7 @@ export interface Service extends KubeObject {
 export interface Deployment extends KubeObject {
   metadata: ObjectMeta & { namespace: string };
   spec: { replicas?: number; [field: string]: unknown };
-  status?: { observedGeneration?: number; readyReplicas?: number; conditions?: Partial<Condition>[] };
+  status?: { observedGeneration?: number; replicas?: number; updatedReplicas?: number; readyReplicas?: number; conditions?: Partial<Condition>[] };
 }
 export interface ReplicaSet extends KubeObject {
   spec: { replicas: number };

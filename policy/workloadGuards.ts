@@ -1,4 +1,4 @@
-// What refuses a Workload whatever its pods are: nobody enforces its namespace, its cluster is unknown, or an agreement allows fewer replicas. Pure.
+// What refuses a Workload whatever its pods are: nobody enforces its namespace, its cluster is unknown or another, or an agreement allows fewer replicas. Pure.
 import type { WorkloadSpec } from '../api/index.js';
 import { inForce } from './court/checkAgreements.js';
 import type { PolicySet, Violation } from './types.js';
@@ -10,12 +10,17 @@ export const notEnforced = (namespace: string): Violation =>
 const unknownCluster = (name: string): Violation =>
   guard('UnknownCluster', `spec.clusterRef names EncCluster "${name}", which is not registered`, 'apply the EncCluster and wait until it is Registered');
 
-/** `time` in ms. */
-export function workloadGuards({ clusters, agreements }: PolicySet, { clusterRef, replicas = 1, agreementRefs = [] }: WorkloadSpec, time: number): Violation[] {
-  const named = agreements.filter((agreement) => agreementRefs.includes(agreement.name) && inForce(agreement, time));
+function clusterGuards({ clusters }: PolicySet, name: string, enforcing = name): Violation[] {
+  if (!clusters.some((cluster) => cluster.name === name)) return [unknownCluster(name)];
+  return enforcing === name ? [] : [guard('OtherCluster', `spec.clusterRef names EncCluster "${name}", and EncCluster "${enforcing}" enforces its namespace`, `name ${enforcing}`)];
+}
+
+/** `time` in ms; `enforcing`: the EncCluster of its namespace, where it has to name that. */
+export function workloadGuards(set: PolicySet, { clusterRef, replicas = 1, agreementRefs = [] }: WorkloadSpec, time: number, enforcing?: string): Violation[] {
+  const named = set.agreements.filter((agreement) => agreementRefs.includes(agreement.name) && inForce(agreement, time));
   const beyond = named.filter(({ spec: { terms } }) => replicas > (terms.maxReplicas ?? replicas)).map(({ name, spec: { terms } }) => {
     const message = `spec.replicas is ${replicas}, and agreement ${name} allows ${terms.maxReplicas} of one workload`;
     return violationOf({ kind: 'Agreement', name, rule: 'max-replicas', message, action: 'reject_workload' }, { text: terms.purpose }, 'ask for fewer, or agree on a successor');
   });
-  return [...(clusters.some(({ name }) => name === clusterRef) ? [] : [unknownCluster(clusterRef)]), ...beyond];
+  return [...clusterGuards(set, clusterRef, enforcing), ...beyond];
 }

@@ -15,17 +15,17 @@ export interface EncCluster {
 export interface EncClusterSpec {
   /** UUID under which the cluster is registered; it cannot be changed (agreement 8.1, cluster_id). */
   clusterId: string;
-  /** Regions in which the cluster has nodes (the plan, geographic_region). */
+  /** Regions in which the cluster has nodes (the plan, geographic_region). Only recorded; nodeSelector limits where pods are placed. */
   regions: Region[];
-  /** What the cluster can run, for instance oci-containers (the plan, ExecutionCapability). */
+  /** What the cluster can run, for instance oci-containers (the plan, ExecutionCapability). Only recorded. */
   capabilities: string[];
-  /** Certifications held by the cluster's operator (the plan, ComplianceCertification). */
+  /** Certifications held by the cluster's operator (the plan, ComplianceCertification). Only recorded. */
   complianceCertifications: ComplianceCertification[];
-  /** Identifiers (spec.agreementId) of the Agreements the cluster is bound to (the plan, agreement_bindings). */
+  /** Identifiers (spec.agreementId) of the Agreements the cluster is bound to (the plan, agreement_bindings). Only recorded; requireAgreement makes workloads need one. */
   agreementBindings: string[];
-  /** The validator set that certifies the cluster's operations (agreement 5.1). */
+  /** The validator set that certifies the cluster's operations (agreement 5.1). Only recorded; status.validators has the chain's own. */
   validators: ValidatorSettings;
-  /** Non-voting relays (agreement, Node Operators). */
+  /** Non-voting relays (agreement, Node Operators). Only recorded. */
   relays: RelaySettings;
   /** Nodes that belong to the cluster; empty selects all. */
   nodeSelector: LabelSelector;

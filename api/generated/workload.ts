@@ -13,7 +13,7 @@ export interface Workload {
 }
 
 export interface WorkloadSpec {
-  /** Name of the EncCluster it runs in. */
+  /** Name of the EncCluster that enforces its namespace; it cannot be changed. */
   clusterRef: string;
   /** What is made of the template; it cannot be changed. */
   kind: 'Deployment' | 'Job';
@@ -93,7 +93,7 @@ export interface PodTemplate {
 export interface RegulatoryContext {
   /** For instance GDPR or PCI-DSS. */
   regulations: string[];
-  /** Ground on which the data is processed (GDPR Art. 6 names these). */
+  /** Ground on which the data is processed (GDPR Art. 6 names these). A note for readers; neither policies nor receipts have it. */
   lawfulBasis?: 'consent' | 'contract' | 'legal-obligation' | 'vital-interests' | 'public-task' | 'legitimate-interests';
 }
 

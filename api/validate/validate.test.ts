@@ -144,6 +144,8 @@ const violations = [
   violation('Workload', 'a transfer to nowhere', (w) => (w.spec.operationType = 'Transfer'), { path: 'spec.destinationRegions' }),
   violation('Workload', 'Global beside a region', (w) => (w.spec.destinationRegions = ['Global', 'US']), { path: 'spec.destinationRegions' }),
   violation('Workload', 'another kind', (w) => (w.spec.kind = 'Job'), { path: 'spec.kind', value: 'Job' }, sample('Workload')),
+  violation('Workload', 'another cluster', (w) => (w.spec.clusterRef = 'other'), { path: 'spec.clusterRef', value: 'other' }, sample('Workload')),
+  violation('Workload', 'a Job of no pods', (w) => Object.assign(w.spec, { kind: 'Job', replicas: 0 }), { path: 'spec.replicas', value: 0 }),
   violation('Workload', 'a name too long for a label', (w) => (w.metadata.name = 'x'.repeat(64)), { path: 'metadata.name' }),
 ];
 
@@ -187,4 +189,14 @@ describe('formatFieldErrors', () => {
     expect(text).toMatch(/^spec\.a: "x+… is long: shorten it$/);
     expect(text.length).toBeLessThan(120);
   });
+});
+
+it.each([
+  [undefined, []],
+  [{ state: 'Pending', replicas: 0 }, []],
+  [{ state: 'Pending', replicas: 1 }, ['spec.replicas']],
+  [{ state: 'Completed', replicas: 0 }, ['spec.replicas']],
+] as const)('scaling a Job with the status %j is refused for %j', (status, paths) => {
+  const job = (replicas: number) => ({ ...sample('Workload'), spec: { ...sample('Workload').spec, kind: 'Job' as const, replicas }, ...(status ? { status } : {}) });
+  expect(validateResource(job(2), job(1)).map(({ path }) => path)).toEqual(paths);
 });

@@ -70,6 +70,17 @@ function identityErrors({ template, dataClassification, dataRegion, operationTyp
   return [...contradictions, ...annotations];
 }
 
+/** Neither the template of a Job nor its completions can be changed; one without pods may not have been made, for a fault that is being corrected. */
+function changeErrors(spec: WorkloadSpec, { spec: given, status: { state = 'Pending', replicas = 0 } = {} }: Workload): FieldError[] {
+  const old = withDefaults('Workload', given);
+  const cure = 'delete the Workload and make a new one';
+  const fixed = (['kind', 'clusterRef'] as const).filter((field) => old[field] !== spec[field]);
+  if (fixed.length > 0) return fixed.map((field) => ({ path: `spec.${field}`, value: spec[field], message: `cannot be changed from ${old[field]}`, cure }));
+  if (spec.kind !== 'Job' || (state === 'Pending' && replicas === 0)) return [];
+  const changed = (Object.keys(spec) as (keyof WorkloadSpec)[]).filter((field) => JSON.stringify(spec[field]) !== JSON.stringify(old[field]));
+  return changed.map((field) => ({ path: `spec.${field}`, value: spec[field], message: 'cannot be changed once a Job has had pods', cure }));
+}
+
 export function validateWorkload(object: Workload, old?: Workload): FieldError[] {
   const shape = schemaErrors('Workload', object);
   if (shape.length > 0) return shape;
@@ -97,12 +108,6 @@ export function validateWorkload(object: Workload, old?: Workload): FieldError[]
       message: 'names regions beside Global, which means every region',
       cure: 'name Global alone, or the regions',
     });
-  if (old && old.spec.kind !== spec.kind)
-    errors.push({
-      path: 'spec.kind',
-      value: spec.kind,
-      message: `cannot be changed from ${old.spec.kind}`,
-      cure: 'delete the Workload and make a new one',
-    });
-  return errors;
+  if (spec.kind === 'Job' && spec.replicas === 0) errors.push({ path: 'spec.replicas', value: 0, message: 'leaves a Job nothing to do', cure: 'ask for 1 or more; to stop it, delete the Workload' });
+  return [...errors, ...(old ? changeErrors(spec, old) : [])];
 }

@@ -10,6 +10,8 @@ const CURES: Partial<Record<ChainError['code'], string>> = {
   Unverified: '; is --genesis the document of this chain?',
 };
 
+const NO_ACCOUNT = ', or have somebody open an account for this one: bpci stake bond --key THEIRS --account PUBLIC-KEY --name NAME --amount 1';
+
 export function encEnding(error: unknown): { exitCode: number; line: string } {
   if (!(error instanceof ChainError)) {
     const { exitCode, line } = endingOf(error);
@@ -18,5 +20,6 @@ export function encEnding(error: unknown): { exitCode: number; line: string } {
   // All validators say the same of what is not there: one of them is enough.
   const [fault] = error.details.faults ?? [];
   const line = error.code === 'NotFound' && fault ? fault.fault : error.message;
-  return { exitCode: ANSWERS.includes(error.code) ? 1 : 2, line: oneLine(`${line}${CURES[error.code] ?? ''}`) };
+  const cure = error.details.refusal?.code === 'UnknownSender' ? NO_ACCOUNT : (CURES[error.code] ?? '');
+  return { exitCode: ANSWERS.includes(error.code) ? 1 : 2, line: oneLine(`${line}${cure}`) };
 }

@@ -29,3 +29,13 @@ it('misspelt fields of a pod template are named', async () => {
   const applied = carryOut({ api } as Hands, RESOURCES.Workload, object, [{ do: 'apply', resource: RESOURCES.Deployment, object, live: undefined }], async () => undefined);
   await expect(applied).rejects.toMatchObject({ code: 'UnknownField', message: 'spec.template.spec.containers[name="a"].comand, spec.template.spec.nodeSelecter: there is no such field; correct its name' });
 });
+
+it('what is wrong with the template of a new one is told, not that it is not there', async () => {
+  const api = {
+    patch: () => Promise.reject(new KubeError('Invalid', 422, 'volumeMounts[0].name: Not found: "data"')),
+    get: () => Promise.reject(new KubeError('NotFound', 404, 'deployments.apps "web" not found')),
+  } as unknown as KubeApi;
+  const object = { metadata: { name: 'web', namespace: 'payments' } };
+  const applied = carryOut({ api } as Hands, RESOURCES.Workload, object, [{ do: 'apply', resource: RESOURCES.Deployment, object, live: undefined }], async () => undefined);
+  await expect(applied).rejects.toThrow('volumeMounts[0].name');
+});

@@ -40,7 +40,9 @@ async function applyChild({ api }: Hands, resource: ResourceType, object: KubeOb
     if (!isKubeError(error, 'Invalid')) throw error;
     const { name, namespace, ownerReferences = [] } = object.metadata;
     // One without our labels is not in the copy of the cluster.
-    const { metadata } = await api.get<KubeObject>(resource.path(name, namespace));
+    const { metadata } = await api.get<KubeObject>(resource.path(name, namespace)).catch((other: unknown) => {
+      throw isKubeError(other, 'NotFound') ? error : other;
+    });
     const isOurs = metadata.ownerReferences?.some(({ uid }) => uid === ownerReferences[0]?.uid);
     if (!isOurs) throw new KubeError('NameTaken', error.status, othersOwn(resource.kind, object.metadata), { cause: error });
     if (resource !== RESOURCES.Job) throw error;

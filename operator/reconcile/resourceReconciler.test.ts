@@ -53,7 +53,7 @@ it('a Workload without ready pods says in its status why a pass failed, and one 
   await reconciler.showFailure('w', error, 1);
   expect(written.at(-1)!.status).toMatchObject({ state: 'Pending', message: error.message });
   object.metadata.uid = 'another';
-  object.status = { state: 'Running', readyReplicas: 1, message: 'placed by consensus' };
+  object.status = { state: 'Running', observedGeneration: 1, readyReplicas: 1, message: 'placed by consensus' };
   await reconciler.showFailure('w', error, 1);
   expect(Object.keys(written.at(-1)!.status)).toEqual(['conditions']);
 });

@@ -32,7 +32,7 @@ export interface ResourceKind<R extends Resource, Seen> {
   plan(seen: Seen): Plan;
   status(seen: Seen, present: NonNullable<R['status']>): StatusPart<R>;
   /** What its status says besides when a pass failed. */
-  failure?(present: Partial<NonNullable<R['status']>>, message: string): Partial<NonNullable<R['status']>>;
+  failure?(present: Partial<NonNullable<R['status']>>, message: string, object: R): Partial<NonNullable<R['status']>>;
   /** A receipt of what happened to it on the chain, which may be newer than that of the last pass. */
   latestReceipt?(seen: Seen): ReceiptReference | undefined;
   /** Keeps what was learnt from applying children. */
@@ -147,7 +147,7 @@ export class ResourceReconciler<R extends Resource, Seen> implements Reconciler 
     const present = this.#present(object);
     await this.#writer.write(object, {
       ...present,
-      ...this.kind.failure?.(present as Partial<NonNullable<R['status']>>, message),
+      ...this.kind.failure?.(present as Partial<NonNullable<R['status']>>, message, object),
       conditions: setCondition(present.conditions, failed, object.metadata.generation, new Date().toISOString()),
     });
     await this.events.record(object, { type: 'Warning', reason: code, note: message, action: 'Reconcile' });

@@ -24,7 +24,7 @@ export function wantedChild(workload: Workload): KubeObject & { spec: Record<str
     },
     spec:
       kind === 'Deployment'
-        ? { replicas, selector: { matchLabels: { [LABELS.workload]: name } }, template }
+        ? { replicas, paused: false, selector: { matchLabels: { [LABELS.workload]: name } }, template }
         : { parallelism: replicas, completions: replicas, backoffLimit: BACKOFF_LIMIT, template },
   };
 }

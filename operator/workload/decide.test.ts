@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { FINALIZER } from '../../api/labels.js';
+import { FINALIZER, RUNTIME_LABELS } from '../../api/labels.js';
 import { sample } from '../../api/testing/samples.js';
 import type { WorkloadState } from '../../chain/types.js';
 import type { Verdict } from '../../policy/types.js';
@@ -7,7 +7,7 @@ import type { Pod } from '../../kube/kubeObject.js';
 import { wantedChild } from './child.js';
 import { plan } from './decide.js';
 import { AppliedChildren, registrationOf, type SeenWorkload } from './gather.js';
-import { status } from './status.js';
+import { failure, status } from './status.js';
 
 interface Case {
   kind?: 'Deployment' | 'Job';
@@ -17,6 +17,8 @@ interface Case {
   deleting?: boolean;
   child?: 'ours' | 'drifted' | 'theirs';
   conditions?: object[];
+  rollout?: { observedGeneration?: number; updatedReplicas?: number };
+  orphaning?: boolean;
   pods?: Pod[];
   preview?: Partial<Verdict> | null;
 }
@@ -28,12 +30,14 @@ function seen({
   deleting,
   child,
   conditions = [],
+  rollout,
+  orphaning,
   pods = [],
   preview = {},
 }: Case): SeenWorkload {
   const object = sample('Workload');
   object.spec.kind = kind;
-  Object.assign(object.metadata, { uid: 'u', generation: 1, finalizers: [FINALIZER], ...(deleting ? { deletionTimestamp: 'now' } : {}) });
+  Object.assign(object.metadata, { uid: 'u', generation: 1, finalizers: [FINALIZER, ...(orphaning ? ['orphan'] : [])], ...(deleting ? { deletionTimestamp: 'now' } : {}) });
   const registration = registrationOf(object);
   return {
     object,
@@ -41,7 +45,7 @@ function seen({
     record: onLedger ? { ...registration, state, reason: 'because', height: 3 } : undefined,
     policyHeight: 7,
     refused: refused ? { generation: 1, policyHeight: 7, code: 'UnknownCluster', reason: 'no such EncCluster' } : undefined,
-    child: child && { metadata: { name: 'sample-workload', namespace: 'default', uid: 'c' }, spec: {}, status: { conditions } },
+    child: child && { metadata: { name: 'sample-workload', namespace: 'default', uid: 'c', generation: 2 }, spec: {}, status: { conditions, observedGeneration: 2, replicas: 1, updatedReplicas: 1, ...rollout } },
     childIsOurs: child === 'ours' || child === 'drifted',
     childIsApplied: child === 'ours',
     pods,
@@ -55,6 +59,7 @@ const pod = (conditions: { type: string; status: string; message?: string }[]): 
   spec: {},
   status: { conditions },
 });
+const ready = pod([{ type: 'Ready', status: 'True' }]);
 const done = [{ type: 'Complete', status: 'True' }];
 
 describe('plan', () => {
@@ -77,6 +82,9 @@ describe('plan', () => {
       ['workload.transition'],
     ],
     ['a Job that has ended on the ledger', { kind: 'Job', child: 'ours', state: 'Completed', conditions: done }, []],
+    ['one that has ended, and was tidied away', { kind: 'Job', state: 'Completed' }, []],
+    ['one that went before its end is made again', { kind: 'Job', state: 'Running' }, ['apply']],
+    ['deleted with --cascade=orphan: its pods stay', { deleting: true, orphaning: true, child: 'ours' }, []],
     ['deleted: its pods go first', { deleting: true, child: 'ours' }, ['delete']],
     ['deleted: waits for its pods', { deleting: true, pods: [pod([])] }, []],
     ['deleted and without pods: removed, then let go', { deleting: true }, ['workload.remove', 'dropFinalizer']],
@@ -176,6 +184,16 @@ describe('status', () => {
       { child: 'ours', state: 'Running', pods: [pod([{ type: 'Ready', status: 'True' }])] },
       { state: 'Running', message: 'allowed', ready: 'True/Running' },
     ],
+    ['only pods of an older template are ready', { child: 'ours', state: 'Running', pods: [ready], rollout: { updatedReplicas: 0 } }, { state: 'Running', message: 'allowed', ready: 'False/RollingOut' }],
+    ['its Deployment has yet to see the change', { child: 'ours', state: 'Running', pods: [ready], rollout: { observedGeneration: 1 } }, { state: 'Running', message: 'allowed', ready: 'False/RollingOut' }],
+    ['its Deployment has not been changed', { child: 'drifted', state: 'Running', pods: [ready] }, { state: 'Running', message: 'allowed', ready: 'False/RollingOut' }],
+    [
+      'cut off',
+      { child: 'ours', state: 'Running', pods: [{ ...ready, metadata: { ...ready.metadata, labels: { [RUNTIME_LABELS.cut]: 'true' } } }] },
+      { state: 'Running', message: 'pod p is cut off from the network: kubectl enc explain pod/p says why', ready: 'False/CutOff' },
+    ],
+    ['beyond a quota', { child: 'ours', conditions: [{ type: 'ReplicaFailure', status: 'True', message: 'exceeded quota' }] }, { state: 'Pending', message: 'exceeded quota', ready: 'False/PodsNotCreated' }],
+    ['a Job without pods', { kind: 'Job', child: 'ours' }, { state: 'Pending', message: 'its Job has no pod yet: kubectl describe job sample-workload says why', ready: 'False/NotEnoughPods' }],
     ['completed', { kind: 'Job', child: 'ours', state: 'Completed' }, { state: 'Completed', message: 'allowed', ready: 'True/Completed' }],
     ['failed', { kind: 'Job', child: 'ours', state: 'Failed' }, { state: 'Failed', message: 'allowed', ready: 'False/Failed' }],
     ['refused by the ledger', { onLedger: false, refused: true }, { state: 'Pending', message: 'no such EncCluster', ready: 'False/NotEnoughPods' }],
@@ -186,7 +204,17 @@ describe('status', () => {
     ],
   ])('%s', (_name, one, expected) => {
     const found = status(seen(one));
-    const ready = found.conditions.find(({ type }) => type === 'Ready')!;
-    expect({ state: found.state, message: found.message, ready: `${ready.status}/${ready.reason}` }).toEqual(expected);
+    const { status: value, reason } = found.conditions.find(({ type }) => type === 'Ready')!;
+    expect({ state: found.state, message: found.message, ready: `${value}/${reason}` }).toEqual(expected);
+  });
+  it('of one that runs and is Red says why, not where', () => {
+    const red = seen({ child: 'ours', state: 'Running', pods: [ready], preview: { decision: 'refuse', light: 'Red', message: 'refused' } });
+    expect(status({ ...red, decisions: [{ pod: 'p', uid: 'p', node: 'eu-1', height: 3, receiptId: 'r' }] }).message).toBe('refused');
+  });
+  it('of one that waits for orphans says what to delete', () => {
+    expect(status(seen({ deleting: true, child: 'theirs', pods: [ready] })).conditions[0]!.message).toMatch(/Deployment sample-workload is not owned by it, and has to be deleted by hand$/);
+  });
+  it.each([[1, undefined], [0, 'invalid']])('with pods ready and generation %i of 1 observed, a failure makes the message %s', (observedGeneration, message) => {
+    expect(failure({ readyReplicas: 1, observedGeneration }, 'invalid', seen({}).object).message).toBe(message);
   });
 });

@@ -1,7 +1,6 @@
 // Decides what a Workload needs: its registration, then its Deployment or Job; on deletion its pods gone, then its record (agreement 1.3).
 import type { WorkloadState } from '../../chain/types.js';
 import { hasFinalizer } from '../runtime/finalizers.js';
-import type { Pod } from '../../kube/kubeObject.js';
 import { othersOwn } from '../reconcile/carryOut.js';
 import { quiet, transaction, type Plan, type Step } from '../reconcile/plan.js';
 import { isInSync, planRegistration } from '../reconcile/registration.js';
@@ -40,17 +39,28 @@ function transition(seen: SeenWorkload): { steps: Step[]; againMs?: number } {
 }
 
 /** Of one that is being deleted. */
-export const waitsFor = ([first, ...others]: readonly Pod[]): string => `waiting for ${others.length + 1} pods to be gone, such as ${first!.metadata.name}: kubectl describe pod says what holds it`;
+export function waitsFor({ object: { spec, metadata }, child, childIsOurs, pods: [first, ...others] }: SeenWorkload): string {
+  const cure = child && !childIsOurs ? `${spec.kind} ${metadata.name} is not owned by it, and has to be deleted by hand` : 'kubectl describe pod says what holds it';
+  return `waiting for ${others.length + 1} pods to be gone, such as ${first!.metadata.name}: ${cure}`;
+}
 
-function planDeletion({ object, child, childIsOurs, pods }: SeenWorkload): Plan | undefined {
+function planDeletion(seen: SeenWorkload): Plan | undefined {
+  const { object, child, childIsOurs, pods } = seen;
   if (!hasFinalizer(object)) return quiet('it is being deleted and not held by us');
+  if (object.metadata.finalizers?.includes('orphan')) return quiet('whoever deleted it wants its pods left', LOOK_AGAIN_MS);
   if (child && childIsOurs && child.metadata.deletionTimestamp === undefined)
     return { steps: [{ do: 'delete', resource: childResource(object), object: child }], why: 'its pods have to go first', againMs: LOOK_AGAIN_MS };
-  return pods.length > 0 ? quiet(waitsFor(pods), LOOK_AGAIN_MS) : undefined;
+  return pods.length > 0 ? quiet(waitsFor(seen), LOOK_AGAIN_MS) : undefined;
+}
+
+/** A Job that has ended does not run again because somebody tidies it away. */
+function applying({ object, record, child, childIsApplied }: SeenWorkload): Step[] {
+  const isOver = object.spec.kind === 'Job' && isInSync(object, record) && ENDED.includes(record!.state);
+  return childIsApplied || isOver ? [] : [{ do: 'apply', resource: childResource(object), object: wantedChild(object), live: child }];
 }
 
 export function plan(seen: SeenWorkload): Plan {
-  const { object, registration, record, refused, child, childIsOurs, childIsApplied, preview } = seen;
+  const { object, registration, record, refused, child, childIsOurs, preview } = seen;
   const { namespace, name, uid } = registration;
   const deleting = object.metadata.deletionTimestamp === undefined ? undefined : planDeletion(seen);
   if (deleting) return deleting;
@@ -65,7 +75,6 @@ export function plan(seen: SeenWorkload): Plan {
   if (object.metadata.deletionTimestamp !== undefined || refusedNow || record?.state === 'Slashed') return registered;
   if (child && !childIsOurs) return quiet(othersOwn(object.spec.kind, object.metadata), LOOK_AGAIN_MS);
   if (preview === null && !child) return { ...registered, why: NOT_ENFORCED };
-  const apply: Step[] = childIsApplied ? [] : [{ do: 'apply', resource: childResource(object), object: wantedChild(object), live: child }];
   const { steps, againMs } = transition(seen);
-  return { ...registered, steps: [...registered.steps, ...apply, ...steps], ...(againMs === undefined ? {} : { againMs }) };
+  return { ...registered, steps: [...registered.steps, ...applying(seen), ...steps], ...(againMs === undefined ? {} : { againMs }) };
 }

@@ -1,11 +1,11 @@
 // The status of a Workload: its state on the ledger, its light, its pods with their decisions, and one sentence why.
 import type { ConditionInput } from '../../api/conditions.js';
 import type { Workload } from '../../api/index.js';
-import { LABELS } from '../../api/labels.js';
+import { LABELS, RUNTIME_LABELS } from '../../api/labels.js';
 import { othersOwn } from '../reconcile/carryOut.js';
 import { registrationConditions } from '../reconcile/registration.js';
 import type { StatusPart } from '../reconcile/resourceReconciler.js';
-import type { Pod } from '../../kube/kubeObject.js';
+import type { Deployment, Pod } from '../../kube/kubeObject.js';
 import { NOT_ENFORCED, waitsFor } from './decide.js';
 import { MAX_DECISIONS, type SeenWorkload } from './gather.js';
 
@@ -18,14 +18,35 @@ function refusal({ child }: SeenWorkload): string | undefined {
   return child?.status?.conditions?.find(({ type, status }) => type === 'ReplicaFailure' && status === 'True')?.message;
 }
 
-function message(seen: SeenWorkload): string {
-  const { object, child, childIsOurs, pods, decisions, preview, refused } = seen;
+function cutOff({ pods }: SeenWorkload): string | undefined {
+  const [first, ...others] = pods.filter(({ metadata }) => metadata.labels?.[RUNTIME_LABELS.cut] === 'true');
+  return first && `pod ${first.metadata.name}${others.length > 0 ? ` and ${others.length} more are` : ' is'} cut off from the network: kubectl enc explain pod/${first.metadata.name} says why`;
+}
+
+const waiting = ({ pods }: SeenWorkload) => pods.map((pod) => condition(pod, 'PodScheduled')).find((one) => one?.status === 'False')?.message;
+
+const idleJob = ({ object: { spec, metadata }, child, pods, record }: SeenWorkload) =>
+  spec.kind === 'Job' && child && pods.length === 0 && record?.state === 'Pending' ? `its Job has no pod yet: kubectl describe job ${metadata.name} says why` : undefined;
+
+/** All pods of its Deployment are of this generation's template, as kubectl rollout status asks. */
+function isRolledOut({ object, child, childIsApplied }: SeenWorkload): boolean {
+  if (object.spec.kind === 'Job') return true;
+  const { observedGeneration = 0, replicas = 0, updatedReplicas = 0 } = (child as Deployment | undefined)?.status ?? {};
+  return childIsApplied && observedGeneration >= (child!.metadata.generation ?? 0) && updatedReplicas >= replicas;
+}
+
+function hindrance(seen: SeenWorkload): string | undefined {
+  const { object, child, childIsOurs, preview, refused } = seen;
   if (refused) return refused.reason;
   if (child && !childIsOurs) return othersOwn(object.spec.kind, object.metadata);
-  const refusedPods = refusal(seen);
-  if (refusedPods) return refusedPods;
-  const waiting = pods.map((pod) => condition(pod, 'PodScheduled')).find((one) => one?.status === 'False')?.message;
-  if (waiting) return waiting;
+  const against = preview?.decision === 'refuse' ? preview.message : undefined;
+  return refusal(seen) ?? cutOff(seen) ?? waiting(seen) ?? against ?? idleJob(seen);
+}
+
+function message(seen: SeenWorkload): string {
+  const { decisions, preview } = seen;
+  const why = hindrance(seen);
+  if (why) return why;
   if (decisions.length > 0)
     return `placed by consensus: ${decisions
       .slice(0, 10)
@@ -34,24 +55,30 @@ function message(seen: SeenWorkload): string {
   return preview ? preview.message : NOT_ENFORCED;
 }
 
+function whyNotReady(seen: SeenWorkload, ready: number): string | undefined {
+  const { object, preview } = seen;
+  if (cutOff(seen)) return 'CutOff';
+  if (ready >= object.spec.replicas) return isRolledOut(seen) ? undefined : 'RollingOut';
+  if (preview === null) return 'NamespaceNotEnforced';
+  const refused = refusal(seen);
+  if (preview.decision === 'refuse' || refused?.includes('admission webhook')) return 'RefusedByPolicy';
+  return refused ? 'PodsNotCreated' : 'NotEnoughPods';
+}
+
 function readiness(seen: SeenWorkload, ready: number): ConditionInput {
-  const { object, record, preview } = seen;
-  const wanted = object.spec.replicas;
-  const text = message(seen).slice(0, MAX_MESSAGE);
+  const { record } = seen;
   if (record?.state === 'Completed') return { type: 'Ready', status: 'True', reason: 'Completed', message: 'it has finished' };
   if (record?.state === 'Failed' || record?.state === 'Slashed')
     return { type: 'Ready', status: 'False', reason: record.state, message: record.reason };
-  if (ready >= wanted) return { type: 'Ready', status: 'True', reason: 'Running', message: text };
-  if (preview === null) return { type: 'Ready', status: 'False', reason: 'NamespaceNotEnforced', message: text };
-  const refused = refusal(seen) !== undefined || preview.decision === 'refuse';
-  return { type: 'Ready', status: 'False', reason: refused ? 'RefusedByPolicy' : 'NotEnoughPods', message: text };
+  const reason = whyNotReady(seen, ready);
+  return { type: 'Ready', status: reason ? 'False' : 'True', reason: reason ?? 'Running', message: message(seen).slice(0, MAX_MESSAGE) };
 }
 
 export function status(seen: SeenWorkload): StatusPart<Workload> {
   const { object, record, refused, pods, decisions, preview } = seen;
   const readyReplicas = pods.filter(isReady).length;
   const [accepted, removed] = registrationConditions({ object, onLedger: record, refused }, '');
-  const leaving = () => (pods.length === 0 ? removed! : { ...removed!, reason: 'PodsRemain', message: waitsFor(pods) });
+  const leaving = () => (pods.length === 0 ? removed! : { ...removed!, reason: 'PodsRemain', message: waitsFor(seen) });
   return {
     state: record?.uid === object.metadata.uid ? record!.state : 'Pending',
     ...(preview ? { light: preview.light } : {}),
@@ -65,6 +92,6 @@ export function status(seen: SeenWorkload): StatusPart<Workload> {
   };
 }
 
-/** Where no pod is ready, the failure is why. */
-export const failure = ({ state = 'Pending', readyReplicas = 0 }: Partial<NonNullable<Workload['status']>>, text: string): Partial<NonNullable<Workload['status']>> =>
-  readyReplicas > 0 ? {} : { state, message: text.slice(0, MAX_MESSAGE) };
+/** Where no pod is ready, or none of this generation, the failure is why. */
+export const failure = ({ state = 'Pending', readyReplicas = 0, observedGeneration }: Partial<NonNullable<Workload['status']>>, text: string, { metadata }: Workload): Partial<NonNullable<Workload['status']>> =>
+  readyReplicas > 0 && observedGeneration === metadata.generation ? {} : { state, message: text.slice(0, MAX_MESSAGE) };

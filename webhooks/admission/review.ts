@@ -27,6 +27,7 @@ export interface KubeObject {
     labels?: Record<string, string>;
     annotations?: Record<string, string>;
     finalizers?: string[];
+    deletionTimestamp?: string;
   };
   spec?: Record<string, unknown>;
   [field: string]: unknown;

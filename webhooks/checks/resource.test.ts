@@ -106,6 +106,17 @@ describe('checkResource', () => {
     expect(await asked(resourceRequest(kind, spec))).toMatchObject({ decision: 'refuse', message: expect.stringMatching(message) as string });
   });
 
+  it('refuses a new Workload that names another cluster than that of its namespace; one whose namespace has passed to another can be changed', async () => {
+    const context = testContext();
+    const set = context.client.policySet();
+    const other = { ...set.clusters[0]!, name: 'other', spec: { ...set.clusters[0]!.spec, enforcedNamespaceSelector: { matchLabels: { of: 'other' } } } };
+    const two = { ...set, clusters: [...set.clusters, other] };
+    context.client.policySet = () => two;
+    const created = resourceRequest('Workload', workload({ clusterRef: 'other' }));
+    expect(await asked(created, context)).toMatchObject({ decision: 'refuse', violations: [{ name: 'OtherCluster' }] });
+    expect(await asked(resourceRequest('Workload', workload({ clusterRef: 'other', replicas: 2 }), { operation: 'UPDATE', oldObject: created.object }), context)).toMatchObject({ decision: 'allow' });
+  });
+
   const ofPod = (spec: object) => workload({ template: { spec: { containers: [{ name: 'a', image: 'i' }], ...spec } } });
 
   it.each<[string, object, string]>([

@@ -66,7 +66,8 @@ function finalizerGuards({ operation, user, name, object, oldObject, kind }: Adm
   const held = (of: AdmissionRequest['object']) => of?.metadata?.finalizers?.includes(FINALIZER) ?? false;
   if (operation !== 'UPDATE' || user === operatorUser || !held(oldObject) || held(object)) return [];
   const message = `finalizer ${FINALIZER} of ${kind.kind} ${name} is taken off by ${user}; only ${operatorUser} does that, when the ledger has let go of it`;
-  return [guard('FinalizerTaken', message, 'delete the object and wait; kubectl enc explain tells what holds it')];
+  const isGoing = oldObject?.metadata?.deletionTimestamp !== undefined;
+  return [guard('FinalizerTaken', message, isGoing ? 'wait; kubectl enc explain tells what holds it' : 'use kubectl apply, or keep it in metadata.finalizers of what replaces the object')];
 }
 
 function pinnedPolicyGuards(request: AdmissionRequest, context: CheckContext): Violation[] {
@@ -122,7 +123,9 @@ async function workloadQuestion(request: AdmissionRequest, context: CheckContext
   const annotations = { ...template.metadata?.annotations, [ANNOTATIONS.agreements]: data.agreements.join(',') };
   const pod = { metadata: { labels, annotations }, spec: { ...template.spec, schedulerName: SCHEDULER_NAME } } as PodLike;
   const read = readTemplate(pod);
-  return { ...enforcement, data, pod: read.pod, guards: [...workloadGuards(context.client.policySet(), spec, context.now()), ...read.guards] };
+  // It cannot be changed, and its namespace may pass to another cluster.
+  const enforcing = request.oldObject ? undefined : enforcement.cluster;
+  return { ...enforcement, data, pod: read.pod, guards: [...workloadGuards(context.client.policySet(), spec, context.now(), enforcing), ...read.guards] };
 }
 
 /** Fewer pods are never against a policy, least of all when those that run are. */

@@ -83,8 +83,8 @@ function admitted({ kind, spec }: Manifest, given: PodLike, cluster: string): Po
 }
 
 /** Of a Workload, besides those of its pods. */
-function guardsOf(manifest: Manifest, set: PolicySet, now: number): Violation[] {
-  return isWorkload(manifest) ? workloadGuards(set, manifest.spec as WorkloadSpec, now).filter(({ name }) => name !== 'UnknownCluster' || set.clusters.length > 0) : [];
+function guardsOf(manifest: Manifest, set: PolicySet, now: number, enforcing: string | undefined): Violation[] {
+  return isWorkload(manifest) ? workloadGuards(set, manifest.spec as WorkloadSpec, now, enforcing).filter(({ name }) => name !== 'UnknownCluster' || set.clusters.length > 0) : [];
 }
 
 /** Policies in files may come without the EncCluster that they are for: it counts as one with the default selector. */
@@ -141,8 +141,9 @@ function questionOf(manifest: Manifest, given: PodLike, { set, namespace: fallba
   const pod = admitted(manifest, { ...given, spec: { priority: priority ?? 0, ...withLimitRanges(spec, namespace, defaults) } }, cluster);
   const read = readPod(pod);
   const { data, guards } = dataFactsFrom(pod);
-  const marks = [...operatorsMarks({ user: 'you', object: given, oldObject: null }, { operatorUser: 'the operator' }), ...(set.clusters.length > 0 && known ? foreignCluster(given, cluster) : [])];
-  const facts = { ...asked, data, pod: read.pod, guards: [...guardsOf(manifest, set, now), ...creationGuards(pod), ...marks, ...guards, ...read.guards] };
+  const enforcing = set.clusters.length > 0 && known ? cluster : undefined;
+  const marks = [...operatorsMarks({ user: 'you', object: given, oldObject: null }, { operatorUser: 'the operator' }), ...(enforcing ? foreignCluster(given, enforcing) : [])];
+  const facts = { ...asked, data, pod: read.pod, guards: [...guardsOf(manifest, set, now, enforcing), ...creationGuards(pod), ...marks, ...guards, ...read.guards] };
   return { file, object, facts, warnings: [...(priority === undefined ? unknownPriority(set, given) : []), ...unknownUser(set, manifest)] };
 }
 
