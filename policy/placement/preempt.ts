@@ -30,12 +30,12 @@ export function shifted(allocated: Taken, pod: Pick<PlacedPod, 'cpuMillis' | 'me
   };
 }
 
-/** Those that must go: all of lower priority are taken away, then spared from the most important on while the pod still fits. */
-function victimsOn(node: LedgerNode, pod: PodFacts, lower: readonly PlacedPod[]): PlacedPod[] | undefined {
+/** Those that must go: all of lower priority are taken away, then spared from the most important on while the pod still fits; those that are `leaving` last. */
+function victimsOn(node: LedgerNode, pod: PodFacts, lower: readonly PlacedPod[], { leaving = new Set() }: Partial<Mercy> = {}): PlacedPod[] | undefined {
   let held: Held = { capacity: node.capacity, allocated: lower.reduce((taken, other) => shifted(taken, other, -1), node.allocated) };
   if (capacityFault(held, pod)) return undefined;
   const victims: PlacedPod[] = [];
-  for (const other of lower.toSorted((a, b) => b.priority - a.priority || byText(a.uid, b.uid))) {
+  for (const other of lower.toSorted((a, b) => Number(leaving.has(a.uid)) - Number(leaving.has(b.uid)) || b.priority - a.priority || byText(a.uid, b.uid))) {
     const spared: Held = { capacity: node.capacity, allocated: shifted(held.allocated, other, 1) };
     if (capacityFault(spared, pod)) victims.push(other);
     else held = spared;
@@ -51,9 +51,11 @@ interface Candidate {
 const highest = ({ victims }: Candidate) => victims.reduce((most, { priority }) => Math.max(most, priority), Number.MIN_SAFE_INTEGER);
 const total = ({ victims }: Candidate) => victims.reduce((sum, { priority }) => sum + priority, 0);
 
-/** The least important victims first, then the fewest. */
-const better = (a: Candidate, b: Candidate): number =>
-  highest(a) - highest(b) || total(a) - total(b) || a.victims.length - b.victims.length || a.tie - b.tie || byText(a.node, b.node);
+/** The least important victims first, then the fewest. Version 1 asked for the sum of their priorities before that, which below 0 is least for the most. */
+const better = (isNew: boolean) => (a: Candidate, b: Candidate): number => {
+  const [more, dearer] = [a.victims.length - b.victims.length, total(a) - total(b)];
+  return highest(a) - highest(b) || (isNew ? more || dearer : dearer || more) || a.tie - b.tie || byText(a.node, b.node);
+};
 
 /** Since version 2 of the ledger's rules. */
 export interface Mercy {
@@ -61,6 +63,8 @@ export interface Mercy {
   spares: (other: PlacedPod) => boolean;
   /** Where others are on their way out for the pod already: that node, if it will do. */
   begunOn: string | undefined;
+  /** Their uids. */
+  leaving: ReadonlySet<string>;
   /** Where each of the pod's volumes can be used. */
   volumes: readonly NodeTerms[] | undefined;
 }
@@ -91,9 +95,9 @@ export function preemption(nodes: readonly LedgerNode[], set: PolicySet, facts: 
   for (const node of nodes) {
     const below = lower.get(node.name);
     if (!below || fixedFault(node, question) || (neighbours && neighbourFault(neighbours, node) !== undefined)) continue;
-    const victims = victimsOn(node, pod, below);
+    const victims = victimsOn(node, pod, below, mercy);
     if (victims && victims.length > 0) candidates.push({ node: node.name, victims, tie: tie(node.name) });
   }
-  const best = candidates.find(({ node }) => node === mercy?.begunOn) ?? candidates.toSorted(better)[0];
+  const best = candidates.find(({ node }) => node === mercy?.begunOn) ?? candidates.toSorted(better(mercy !== undefined))[0];
   return best && { node: best.node, victims: best.victims.map(({ uid }) => uid) };
 }

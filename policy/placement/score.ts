@@ -5,6 +5,7 @@ import { softTaints } from './tolerates.js';
 import { crowding, podsDrawn, type Neighbourhood } from './topology.js';
 
 const FULL = 1_000;
+/** By version 1, which a little load on the other nodes outweighed. */
 const SOFT_TAINT = 100;
 /** Stated preferences weigh twice what every pod is ranked by. */
 const STATED = 2;
@@ -71,7 +72,7 @@ export function scores(nodes: readonly LedgerNode[], pod: PodFacts, circumstance
     let sum = ordinary(node, pod, circumstances);
     for (const part of stated) sum += STATED * part[index]!;
     const soft = node.taints.length === 0 ? 0 : softTaints(pod.tolerations, node.taints);
-    return Math.max(0, Math.floor(sum / parts) - SOFT_TAINT * soft);
+    return isNew ? Math.floor(sum / (parts * (1 + STATED * soft))) : Math.max(0, Math.floor(sum / parts) - SOFT_TAINT * soft);
   });
 }
 

@@ -6,7 +6,7 @@ import { preemption, type Preemption } from '../../../policy/placement/preempt.j
 import { refusedAnywhere } from '../../../policy/placement/refusals.js';
 import type { AdmissionFacts, NodeExplanation, PolicySet } from '../../../policy/types.js';
 import { termSelecting } from '../../../policy/placement/topology.js';
-import { stateKeys, type AdmissionRecord, type NodeRecord, type SchedulingDecision, type WorkloadRecord } from '../../types.js';
+import { stateKeys, type AdmissionRecord, type NodeRecord, type SchedulingDecision, type WaitingRecord, type WorkloadRecord } from '../../types.js';
 import { Refusal } from '../ledgerError.js';
 import { cordonedNodes } from '../governance/contents/emergency.js';
 import { removedSubjects } from '../governance/removals.js';
@@ -85,7 +85,8 @@ function preemptionFor(state: Overlay, block: BlockContext, { facts, volumes }: 
   const { priority, constraints: { nearPods = [] } = {} } = facts.pod!;
   if (protocolAt(state, block.height) < 2) return priority <= 0 ? undefined : preemption(nodes, set, facts, placedPods(state));
   const near = nearPods.map(termSelecting);
-  return preemption(nodes, set, facts, placedPods(state), { spares: (other) => companions.has(other.uid) || near.some((isMeant) => isMeant(other)), begunOn: nominatedNode(state, facts.object.uid), volumes });
+  const leaving = new Set(state.read<WaitingRecord>(stateKeys.waiting(facts.object.uid))?.preemption?.victims);
+  return preemption(nodes, set, facts, placedPods(state), { spares: (other) => companions.has(other.uid) || near.some((isMeant) => isMeant(other)), begunOn: nominatedNode(state, facts.object.uid), leaving, volumes });
 }
 
 /** Where it would run once these pods are gone, which they are in `state` from now on. Throws Refusal. */

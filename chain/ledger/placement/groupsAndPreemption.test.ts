@@ -203,3 +203,70 @@ it.each([[8, ['name', 'node', 'podUid']], [240, ['podUid']]])('the receipt of a 
   const { group } = details as { group: object[] };
   expect([code, group.length, Object.keys(group[0]!).sort()]).toEqual(['Placed', 200, members]);
 }, 60_000);
+
+describe('of a group, pods that have ended', () => {
+  function begin(protocol: number, ...ends: ['Completed' | 'Failed', 'Completed' | 'Failed']) {
+    chain = new ReadyChain({}, testGenesis({ protocol }));
+    for (const name of ['a', 'b', 'c', 'd']) admit(name, { cpuMillis: cpus() / 4, constraints: { group: { name: 'ring', size: 2 } } });
+    for (const name of ['a', 'b']) chain.place(name);
+    for (const [index, name] of ['a', 'b'].entries()) chain.move(name, ends[index]!);
+  }
+  it.each([[1, 'Scheduled', 3], [2, 'Completed', 1]])('by version %i are %s when the next is placed, and %i hold room', (protocol, state, pods) => {
+    begin(protocol, 'Completed', 'Completed');
+    expect(chain.place('c')).toMatchObject({ code: 'Placed' });
+    expect([decision('a')?.state, node('eu-1').allocated.pods]).toEqual([state, pods]);
+  });
+  it('do not count if they failed', () => {
+    begin(2, 'Failed', 'Failed');
+    expect(chain.place('c')).toMatchObject({ reason: 'waiting: 1 of the 2 pods of group ring are here' });
+    expect(chain.place('d')).toMatchObject({ code: 'Placed' });
+    expect(['a', 'b', 'c', 'd'].map((name) => decision(name)?.state)).toEqual(['Failed', 'Failed', 'Scheduled', 'Scheduled']);
+  });
+});
+
+describe('no more give way than must', () => {
+  const victims = () => (chain.place('high').details as { preemption: { victims: string[] } }).preemption.victims;
+  function run(name: string, cpuMillis: number, on = 'eu-1') {
+    admit(name, { cpuMillis, priority: -10 });
+    chain.place(name, { volumes: [[{ matchExpressions: [{ key: 'kubernetes.io/hostname', operator: 'In', values: [on] }] }]] });
+  }
+  beforeEach(() => {
+    chain = new ReadyChain({}, testGenesis({ protocol: 2 }));
+  });
+  it('where their priority is below 0', () => {
+    chain.commit([chain.sign('node-operator', 'node.commit', nodeCommit('eu-2')), chain.sign('operator', 'node.report', nodeReport('eu-2'))]);
+    run('large', cpus());
+    for (const name of ['small-1', 'small-2']) run(name, cpus() / 2, 'eu-2');
+    admit('high', { cpuMillis: cpus(), priority: 0 });
+    expect(victims()).toEqual([uidOf('large')]);
+  });
+  it('when another pod ends while they are leaving', () => {
+    for (const [name, cpuMillis] of Object.entries({ p: 1_000, q: 1_500, r: 1_000, s: 500 })) run(name, cpuMillis);
+    admit('high', { cpuMillis: 2_000, priority: 9 });
+    expect(victims()).toEqual([uidOf('q'), uidOf('s')]);
+    chain.move('p', 'Completed');
+    expect(victims()).toEqual([uidOf('q')]);
+  });
+});
+
+it.each([[1, 11, 'Waiting'], [2, 9, 'Waiting'], [2, 11, 'Placed']])('by version %i, %i minutes after room was last kept for a pod, another is %s', (protocol, minutes, code) => {
+  chain = new ReadyChain({}, testGenesis({ protocol }));
+  for (const [name, priority] of [['low', 1], ['high', 9]] as const) {
+    admit(name, { cpuMillis: cpus(), priority });
+    chain.place(name);
+  }
+  chain.move('low', 'Released');
+  admit('late', { priority: 1 });
+  chain.commit([], chain.nextTime + minutes * 60_000);
+  chain.run('node-operator', 'node.beat', { nodes: ['eu-1'] });
+  expect(chain.place('late')).toMatchObject({ code });
+});
+
+it.each([[1, 'eu-2'], [2, 'eu-1']])('by version %i, between a node in use and an empty one with a soft taint a pod goes to %s', (protocol, wanted) => {
+  chain = new ReadyChain({}, testGenesis({ protocol }));
+  admit('first', { cpuMillis: cpus() / 2 });
+  chain.place('first');
+  chain.commit([chain.sign('node-operator', 'node.commit', nodeCommit('eu-2')), chain.sign('operator', 'node.report', nodeReport('eu-2', { taints: [{ key: 'spot', effect: 'PreferNoSchedule' }] }))]);
+  admit('second', {});
+  expect(chain.place('second').details).toMatchObject({ node: wanted });
+});

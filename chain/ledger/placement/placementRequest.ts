@@ -110,7 +110,7 @@ function wait(operation: Request, admission: AdmissionRecord, choice: Choice, tr
   recordWaiting(operation, admission, choice);
   // A group that was tried has seen to the room of all its pods.
   if (triedAt === undefined) {
-    if (preemption) nominate(state, admission.facts, preemption.node);
+    if (preemption) nominate(state, block, admission.facts, preemption.node);
     else forgetNomination(state, payload.podUid);
   }
   const details = { node: null, message, policyHeight: block.policy.set.policyHeight, ...(preemption ? { preemption } : {}), ...(triedAt === undefined ? {} : { triedAt }) };

@@ -40,9 +40,12 @@ const LONGEST_NAMED = 48_000;
 const groupPrefix = (namespace: string, group: string) => `group/${namespace}/${group}/`;
 const trialKey = (namespace: string, group: string) => `grouptrial/${namespace}/${group}`;
 
-function isLive(state: Overlay, podUid: string): boolean {
-  const decision = state.read<SchedulingDecision>(stateKeys.decision(podUid));
-  return decision?.state === 'Scheduled' || decision?.state === 'Running';
+const stateOf = (state: Overlay, { podUid }: Member) => state.read<SchedulingDecision>(stateKeys.decision(podUid))?.state;
+
+/** By version 1 those that had ended were placed again, and held their room until they were deleted. */
+function isToBePlaced(state: Overlay, member: Member, isNew: boolean): boolean {
+  const reached = stateOf(state, member);
+  return reached === undefined || (!isNew && reached !== 'Scheduled' && reached !== 'Running');
 }
 
 function forget(state: Overlay, key: string): void {
@@ -116,15 +119,25 @@ export function placeGroup(state: Overlay, block: BlockContext, asker: string, a
   const { object, pod } = admission.facts;
   const { name, size } = pod!.constraints!.group!;
   const prefix = groupPrefix(object.namespace, name);
-  const own: Member = { podUid: object.uid, name: object.name };
-  state.write(prefix + object.uid, own);
+  state.write(prefix + object.uid, { podUid: object.uid, name: object.name } satisfies Member);
+  const isNew = protocolAt(state, block.height) >= 2;
   const members = state.records<Member>(prefix);
-  if (members.length < size) return { placed: [], choice: { node: null, refused: false, message: `waiting: ${members.length} of the ${size} pods of group ${name} are here`, nodes: [] } };
+  if (members.length < size) return tooFew(members.length, name, size);
   const last = state.read<Trial>(trialKey(object.namespace, name));
   if (last && block.timestamp - last.time < TRIAL_MS * members.length) return { placed: [], choice: last.choice, triedAt: last.height };
 
-  const isNew = protocolAt(state, block.height) >= 2;
-  const waiting = members.filter(({ podUid }) => !isLive(state, podUid));
+  // Those that succeeded count, or the last pods of a Job would wait for ever.
+  const here = isNew ? members.filter((member) => stateOf(state, member) !== 'Failed').length : members.length;
+  if (here < size) return tooFew(here, name, size);
+  return placeWhole(state, block, asker, { object, name, members, isNew });
+}
+
+const tooFew = (here: number, group: string, size: number): GroupChoice =>
+  ({ placed: [], choice: { node: null, refused: false, message: `waiting: ${here} of the ${size} pods of group ${group} are here`, nodes: [] } });
+
+function placeWhole(state: Overlay, block: BlockContext, asker: string, { object, name, members, isNew }: { object: AdmissionRecord['facts']['object']; name: string; members: readonly Member[]; isNew: boolean }): GroupChoice {
+  const own: Member = { podUid: object.uid, name: object.name };
+  const waiting = members.filter((member) => isToBePlaced(state, member, isNew));
   const tried = isNew ? [own, ...waiting.filter(({ podUid }) => podUid !== object.uid)].slice(0, MOST_AT_ONCE) : waiting;
   // On a layer of its own: what cannot be placed whole leaves nothing behind.
   const trial = state.fork();
@@ -151,7 +164,7 @@ function waitingWhole(group: string, { placed, victims, without }: Attempt): Cho
 /** For the others who ask the same; and keeps the room of all, or of none. */
 function remember(state: Overlay, block: BlockContext, { object, name, tried, choice, attempt }: { object: AdmissionRecord['facts']['object']; name: string; tried: readonly Member[]; choice: Choice; attempt: Attempt }): Choice {
   for (const { podUid } of tried) forgetNomination(state, podUid);
-  if (choice.preemption) for (const { admission, choice: { node } } of attempt.placed) nominate(state, admission.facts, node);
+  if (choice.preemption) for (const { admission, choice: { node } } of attempt.placed) nominate(state, block, admission.facts, node);
   state.write(trialKey(object.namespace, name), { height: block.height, time: block.timestamp, choice: { ...choice, nodes: [] } } satisfies Trial);
   return choice;
 }
