@@ -141,9 +141,13 @@ export function createControllers(parts: Parts) {
 
   const flowOfPod = (uid: string) => flowOf(parts.pod(uid));
   const waiting = new WaitingPods({ addAfter: (key, ms) => scheduler.queue.addAfter(key, ms) }, () => client.head().height);
+  informers.volumes.onChange(({ object }) => {
+    if (object.status?.phase === 'Available') waiting.somethingChanged();
+  });
   const schedulerReconciler: SchedulerReconciler = new SchedulerReconciler({
     ...parts,
     show: new PodShow(api, events),
+    podsIn: (namespace) => parts.running.inNamespace(namespace),
     placed: (uid) => decisions.known(uid),
     waiting,
     isEnforced,

@@ -46,7 +46,7 @@ rules:
     verbs: [get, patch]
   - apiGroups: ['']
     resources: [persistentvolumes]
-    verbs: [get, list]
+    verbs: [get, list, watch]
   - apiGroups: [storage.k8s.io]
     resources: [storageclasses]
     verbs: [get]

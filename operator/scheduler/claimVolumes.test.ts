@@ -4,6 +4,7 @@ import type { KubeApi } from '../../kube/kubeApi.js';
 import { KubeError } from '../../kube/kubeError.js';
 import type { Pod } from '../../kube/kubeObject.js';
 import { claimVolumes, volumeNodes } from './claimVolumes.js';
+import { SoleUse } from './soleUse.js';
 
 const ZONE = 'topology.kubernetes.io/zone';
 const podWith = (...volumes: object[]) => ({ metadata: { name: 'db-0', namespace: 'payments', uid: 'u' }, spec: { volumes } }) as unknown as Pod;
@@ -137,4 +138,52 @@ it.each([
   await expect(volumeNodes(api, podWith(volume), new Map())).rejects.toMatchObject(refused);
   await expect(claimVolumes(api, podWith(volume), 'eu-1', new Map())).rejects.toMatchObject(refused);
   expect(patch).not.toHaveBeenCalled();
+});
+
+describe('a claim that several pods name', () => {
+  const onFirst = { required: { nodeSelectorTerms: [{ matchFields: [{ key: 'metadata.name', operator: 'In', values: ['eu-1'] }] }] } };
+  function stand({ annotations = {}, ...rest }: { annotations?: object; spec: object; status?: object }) {
+    const objects: Record<string, object> = {
+      persistentvolumeclaims: { metadata: { name: 'data', namespace: 'payments', uid: 'c', resourceVersion: '7', annotations }, ...rest },
+      persistentvolumes: { spec: { nodeAffinity: onFirst } },
+      storageclasses: { volumeBindingMode: 'WaitForFirstConsumer' },
+    };
+    const patch = vi.fn(async (..._given: unknown[]) => ({}));
+    return { patch, api: { get: async (path: string) => objects[path.split('/').at(-2)!] ?? { metadata: { name: path.split('/').at(-1) } }, patch } as unknown as KubeApi };
+  }
+  const pod = podWith(claim('data'));
+
+  it('keeps a pod from a node that cannot reach the volume which another chose', async () => {
+    const { api } = stand({ spec: { volumeName: 'pv' } });
+    await claimVolumes(api, pod, 'eu-1', new Map());
+    await expect(claimVolumes(api, pod, 'eu-2', new Map())).rejects.toThrow('cannot be used on node eu-2');
+  });
+
+  it('has its volume made for the first node alone; the other pods wait for it', async () => {
+    const fresh = stand({ spec: { storageClassName: 'waits' } });
+    await claimVolumes(fresh.api, pod, 'eu-1', new Map());
+    expect(fresh.patch.mock.calls[0]![2]).toMatchObject({ metadata: { resourceVersion: '7' } });
+    const { api, patch } = stand({ annotations: { 'volume.kubernetes.io/selected-node': 'eu-1' }, spec: { storageClassName: 'waits' } });
+    await claimVolumes(api, pod, 'eu-1', new Map());
+    await expect(claimVolumes(api, pod, 'eu-2', new Map())).rejects.toThrow('is being made for node eu-1');
+    await expect(volumeNodes(api, pod, new Map())).rejects.toThrow('is being made for node eu-1');
+    expect(patch).not.toHaveBeenCalled();
+  });
+
+  it('is not used while it only names a volume', async () => {
+    await expect(volumeNodes(stand({ spec: { volumeName: 'pv' }, status: { phase: 'Pending' } }).api, pod, new Map())).rejects.toThrow('names PersistentVolume pv, and is Pending');
+  });
+
+  it('is used by one at a time if it is ReadWriteOncePod', async () => {
+    const { api } = stand({ spec: { volumeName: 'pv', accessModes: ['ReadWriteOncePod'] } });
+    const other = { ...pod, metadata: { ...pod.metadata, name: 'db-1', uid: 'other' } };
+    let pods = [pod, other];
+    const [sole, restarted] = [new SoleUse(() => pods), new SoleUse(() => pods)];
+    const bound = await Promise.allSettled(pods.map((one) => claimVolumes(api, one, 'eu-1', new Map(), sole)));
+    expect(bound).toMatchObject([{ status: 'fulfilled' }, { reason: { message: 'PersistentVolumeClaim data is ReadWriteOncePod, and pod db-0 uses it' } }]);
+    pods = [{ ...pod, spec: { ...pod.spec, nodeName: 'eu-1' } }, other];
+    await expect(volumeNodes(api, other, new Map(), restarted)).rejects.toThrow('pod db-0 uses it');
+    pods = [{ ...pods[0]!, status: { phase: 'Succeeded' } }, other];
+    await expect(claimVolumes(api, other, 'eu-1', new Map(), sole)).resolves.toBeUndefined();
+  });
 });

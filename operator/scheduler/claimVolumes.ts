@@ -7,6 +7,8 @@ import type { KubeApi } from '../../kube/kubeApi.js';
 import { isKubeError } from '../../kube/kubeError.js';
 import { RESOURCES, type KubeObject, type Pod } from '../../kube/kubeObject.js';
 import { freeVolumes, isReachedFrom, NO_PROVISIONER, nodesWithAll, shareOut, termsOfVolume, type Claim, type Given, type PersistentVolume, type Taken } from './readyVolumes.js';
+import type { SoleUse } from './soleUse.js';
+import { VolumePending, volumesOf } from './volumePending.js';
 
 const SELECTED_NODE = 'volume.kubernetes.io/selected-node';
 const BOUND_TRIES = 30;
@@ -19,16 +21,12 @@ interface StorageClass extends KubeObject {
   volumeBindingMode?: string;
   allowedTopologies?: { matchLabelExpressions?: { key: string; values: string[] }[] }[];
 }
-type Volume = { name: string; persistentVolumeClaim?: { claimName: string }; ephemeral?: object };
-
-export class VolumePending extends Error {
-  readonly code = 'VolumePending';
-}
 
 /** By their paths, each once, however many of the pod's volumes name it; those of ephemeral volumes, which Kubernetes makes and names so, with the uid of the pod that they are made for. */
-function claimsOf({ metadata: { name: pod, namespace, uid }, spec }: Pod): Map<string, string | undefined> {
+function claimsOf(of: Pod): Map<string, string | undefined> {
+  const { name: pod, namespace, uid } = of.metadata;
   const pathOf = (claim: string) => RESOURCES.PersistentVolumeClaim.path(claim, namespace);
-  return new Map(((spec['volumes'] ?? []) as Volume[]).flatMap(({ name, persistentVolumeClaim, ephemeral }): [string, string | undefined][] => {
+  return new Map(volumesOf(of).flatMap(({ name, persistentVolumeClaim, ephemeral }): [string, string | undefined][] => {
     if (persistentVolumeClaim) return [[pathOf(persistentVolumeClaim.claimName), undefined]];
     return ephemeral ? [[pathOf(`${pod}-${name}`), uid]] : [];
   }));
@@ -57,20 +55,33 @@ async function claimAt(api: Pick<KubeApi, 'get'>, path: string, madeFor: string 
   if (deletionTimestamp !== undefined) throw new VolumePending(`PersistentVolumeClaim ${name} is being deleted, which lasts until no other pod uses it; then it has to be made anew`);
   // A StatefulSet's pod has the name of the one before, whose claim may still be there.
   if (madeFor !== undefined && !ownerReferences.some(({ uid }) => uid === madeFor)) throw new VolumePending(`PersistentVolumeClaim ${name} was made for another pod: Kubernetes makes one for this pod when that is gone`);
-  const { volumeName, selector, accessModes = [] } = claim.spec ?? {};
-  if (!volumeName && sizeOfSelector(selector) + accessModes.length > MOST_WANTED)
-    throw new VolumePending(`PersistentVolumeClaim ${name} names more than ${MOST_WANTED} labels, values and access modes: give the volumes that are meant a label of their own, and name that`);
+  mustBeUsable(claim, `PersistentVolumeClaim ${name}`);
   return claim;
 }
+
+function mustBeUsable({ metadata, spec: { volumeName, selector, accessModes = [] } = {}, status: { phase = 'Bound' } = {} }: Claim, claim: string): void {
+  if (volumeName && phase !== 'Bound') throw new VolumePending(`${claim} names PersistentVolume ${volumeName}, and is ${phase}: kubectl describe pvc ${metadata.name} -n ${metadata.namespace} says why`);
+  if (!volumeName && sizeOfSelector(selector) + accessModes.length > MOST_WANTED)
+    throw new VolumePending(`${claim} names more than ${MOST_WANTED} labels, values and access modes: give the volumes that are meant a label of their own, and name that`);
+}
+
+/** Which nodes can use such a volume is known only when it is there. Throws VolumePending. */
+function mustNotBeInTheMaking({ metadata: { name, namespace, annotations } }: Claim, unlessFor?: string): void {
+  const node = annotations?.[SELECTED_NODE];
+  if (node !== undefined && node !== unlessFor) throw new VolumePending(`the volume of PersistentVolumeClaim ${name} is being made for node ${node}: kubectl describe pvc ${name} -n ${namespace} says how far it is`);
+}
+
+const volumeAt = (api: Pick<KubeApi, 'get'>, name: string) => api.get<PersistentVolume>(RESOURCES.PersistentVolume.path(name));
 
 /** Of a volume that is there, or that will be made for the pod's node; undefined of one that has to be there and is not chosen yet. */
 async function termsOf(api: Pick<KubeApi, 'get'>, claim: Claim): Promise<NodeTerms | undefined> {
   const { metadata, spec: { volumeName } = {} } = claim;
-  if (volumeName) return nodeTerms(termsOfVolume(await api.get<PersistentVolume>(RESOURCES.PersistentVolume.path(volumeName))));
+  if (volumeName) return nodeTerms(termsOfVolume(await volumeAt(api, volumeName)));
   const made = await classOf(api, claim);
   if (made?.volumeBindingMode !== 'WaitForFirstConsumer')
     throw new VolumePending(`PersistentVolumeClaim ${metadata.name} has no volume yet, and it would not be made for the pod's node: kubectl describe pvc ${metadata.name} -n ${metadata.namespace} says what it waits for`);
   if (made.provisioner === NO_PROVISIONER) return undefined;
+  mustNotBeInTheMaking(claim);
   const expressions = (made.allowedTopologies ?? []).map(({ matchLabelExpressions = [] }) => matchLabelExpressions.map(({ key, values }) => ({ key, operator: 'In', values })));
   return nodeTerms(expressions.map((matchExpressions) => ({ matchExpressions })));
 }
@@ -89,13 +100,14 @@ async function readyNodes(api: Pick<KubeApi, 'get'>, claims: readonly Claim[], t
 }
 
 /** For each volume that not every node can use, those that can. Rejects with VolumePending while nobody knows, or when there are too many. */
-export async function volumeNodes(api: Pick<KubeApi, 'get'>, pod: Pod, taken: Taken): Promise<NodeTerms[]> {
+export async function volumeNodes(api: Pick<KubeApi, 'get'>, pod: Pod, taken: Taken, sole?: SoleUse): Promise<NodeTerms[]> {
   const found: NodeTerms[] = [];
   const unchosen: Claim[] = [];
   const claims = claimsOf(pod);
   if (claims.size > MOST_CLAIMS) throw new VolumePending(`spec.volumes names ${claims.size} PersistentVolumeClaims, of which at most ${MOST_CLAIMS} are looked up for one pod; put its data on fewer volumes`);
   for (const [path, madeFor] of claims) {
     const claim = await claimAt(api, path, madeFor);
+    sole?.mustBeFree(claim, pod);
     const terms = await termsOf(api, claim);
     if (terms) found.push(terms);
     else unchosen.push(claim);
@@ -121,16 +133,28 @@ async function untilBound(api: Pick<KubeApi, 'get'>, path: string): Promise<void
   for (let tries = 0; tries < BOUND_TRIES && (await api.get<Claim>(path)).status?.phase !== 'Bound'; tries++) await sleep(BOUND_EVERY_MS);
 }
 
+/** Another pod may have given the claim its volume since this one was placed. Rejects with VolumePending. */
+async function mustBeReached(api: Pick<KubeApi, 'get'>, { metadata, spec }: Claim, node: string): Promise<void> {
+  const volume = await volumeAt(api, spec!.volumeName!);
+  if (termsOfVolume(volume).length > 0 && !isReachedFrom(volume, await api.get<KubeObject>(RESOURCES.Node.path(node))))
+    throw new VolumePending(`the volume of PersistentVolumeClaim ${metadata.name} cannot be used on node ${node}`);
+}
+
 /** Says for which node volumes are to be made, and gives claims those that are ready there. Rejects with VolumePending. */
-export async function claimVolumes(api: Pick<KubeApi, 'get' | 'patch'>, pod: Pod, node: string, taken: Taken): Promise<void> {
+export async function claimVolumes(api: Pick<KubeApi, 'get' | 'patch'>, pod: Pod, node: string, taken: Taken, sole?: SoleUse): Promise<void> {
+  const claims: Claim[] = [];
   const toMake: Claim[] = [];
   const toChoose: Claim[] = [];
   for (const [path, madeFor] of claimsOf(pod)) {
     const claim = await claimAt(api, path, madeFor);
-    if (!claim.spec?.volumeName) ((await classOf(api, claim))?.provisioner === NO_PROVISIONER ? toChoose : toMake).push(claim);
+    claims.push(claim);
+    if (claim.spec?.volumeName) await mustBeReached(api, claim, node);
+    else ((await classOf(api, claim))?.provisioner === NO_PROVISIONER ? toChoose : toMake).push(claim);
   }
+  for (const claim of toMake) mustNotBeInTheMaking(claim, node);
+  sole?.take(claims, pod);
   const change = (claim: Claim, { metadata, ...rest }: { metadata?: object; spec?: object }) =>
-    api.patch(pathOf(claim), 'application/merge-patch+json', { metadata: { uid: claim.metadata.uid, ...metadata }, ...rest });
+    api.patch(pathOf(claim), 'application/merge-patch+json', { metadata: { uid: claim.metadata.uid, resourceVersion: claim.metadata.resourceVersion, ...metadata }, ...rest });
   const chosen = await chosenOn(api, toChoose, node, taken);
   for (const { claim, volume } of chosen) await change(claim, { spec: { volumeName: volume.metadata.name } });
   for (const claim of toMake) if (claim.metadata.annotations?.[SELECTED_NODE] !== node) await change(claim, { metadata: { annotations: { [SELECTED_NODE]: node } } });
