@@ -26,7 +26,7 @@ import { NodeError } from '../nodeError.js';
 import { nodeStatus } from '../nodeStatus.js';
 import { fetchSnapshot } from '../snapshot/fetchSnapshot.js';
 import { httpSource } from '../snapshot/httpSource.js';
-import { hasHistory } from '../snapshot/snapshotCatchUp.js';
+import { hasHistory, STUCK_MS } from '../snapshot/snapshotCatchUp.js';
 import { adoptInstalled, installSnapshot } from '../snapshot/installSnapshot.js';
 import { SnapshotFiles } from '../snapshot/snapshotFiles.js';
 import { disk, makeDirectory } from '../storage/durableFile.js';
@@ -78,6 +78,8 @@ export class Relay {
   #progressAt = Date.now();
   /** Height of the others when it began to follow them: until it is there, what it serves is old. */
   #aim: number | undefined;
+  /** Since when it is told that the block after this height was dropped. */
+  #stood = { height: -1, since: 0 };
 
   constructor(
     private readonly config: RelayConfig,
@@ -136,7 +138,16 @@ export class Relay {
     if (!found) return false;
     await installSnapshot(blocks, genesis, found, 0);
     this.hooks.logger.info('a snapshot was verified; going on from there', { height: found.height });
+    const { bodiesFrom, height } = this.#chain.store;
+    if (height >= bodiesFrom) this.hooks.logger.warn('its own blocks and receipts are dropped for the snapshot', { code: 'HistoryDropped', from: bodiesFrom, to: height });
     return true;
+  }
+
+  /** Enough say that the next block was dropped. With a history to lose, it goes on asking for a while: one that has the block may only be starting again. */
+  #givesUpOnNext(): boolean {
+    const { height, store } = this.#chain;
+    if (height !== this.#stood.height) this.#stood = { height, since: Date.now() };
+    return !hasHistory(store, this.config.snapshotSyncAbove ?? DEFAULT_KEEP.snapshotSyncAbove) || Date.now() - this.#stood.since >= STUCK_MS;
   }
 
   async stop(): Promise<void> {
@@ -185,9 +196,10 @@ export class Relay {
       const endpoint = sources.next(Date.now());
       const before = this.#chain.height;
       try {
-        if (sayPruned >= this.#enough && (await this.#install(this.#chain.height))) return this.hooks.restart();
+        if (sayPruned >= this.#enough && this.#givesUpOnNext() && (await this.#install(this.#chain.height))) return this.hooks.restart();
         this.#aim ??= await this.#heightOfOthers();
         await this.#follow(endpoint);
+        sayPruned = 0;
         pauseMs = DEFAULT_TIMING.retryMs;
       } catch (error) {
         if (this.#stopped.signal.aborted) return;

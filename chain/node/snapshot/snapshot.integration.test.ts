@@ -2,8 +2,10 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { cpSync, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
 import { homeFiles } from '../config.js';
+import type { Logger } from '../logger.js';
+import { Relay } from '../relay/relay.js';
 import { freePorts } from '../testing/freePorts.js';
 import { BPCI, bpci, ProcessSet, until } from '../testing/processSet.js';
 import { report, submit } from '../testing/testClient.js';
@@ -113,3 +115,28 @@ it.each([
   await until('the relay to follow', async () => ((await (await fetch(`http://127.0.0.1:${api}/v1/status`)).json()) as { height: number }).height >= target);
   expect((await error(`http://127.0.0.1:${api}/v1/blocks/1`)).status).toBe(410);
 }, 60_000);
+
+it('a relay that keeps all blocks gives them up only when for a minute nobody has had the next, and says so', async () => {
+  relay?.kill('SIGKILL');
+  const [api, metrics, nobody] = (await freePorts(3)) as [number, number, number];
+  const [warn, restart] = [vi.fn(), vi.fn()];
+  const started = async (snapshotSyncAbove: number, from: string[]): Promise<Relay> => {
+    const config = { genesis: set.genesis, dataDir: path.join(set.directory, 'archive'), name: 'archive', api: { host: '127.0.0.1', port: api }, metrics: { host: '127.0.0.1', port: metrics } };
+    const made = new Relay({ ...config, from, snapshotSyncAbove }, { logger: { warn, info: vi.fn() } as unknown as Logger, listening: vi.fn(), fatal: vi.fn(), restart });
+    await made.start();
+    return made;
+  };
+  const first = await started(0, [set.endpoint(2)]);
+  await until('the relay to have a history', async () => first.status().height > 20).finally(() => first.stop());
+  await grow(20);
+  const second = await started(10, [set.endpoint(0), set.endpoint(1), `http://127.0.0.1:${nobody}`]);
+  onTestFinished(() => second.stop());
+  const own = second.status().height;
+  const saidGone = () => warn.mock.calls.filter(([, { code }]) => code === 'Gone').length;
+  await until('all to be asked several times', async () => saidGone() >= 6 || restart.mock.calls.length > 0);
+  expect(restart).not.toHaveBeenCalled();
+  vi.useFakeTimers({ toFake: ['Date'], now: Date.now() + 60_000, shouldAdvanceTime: true });
+  onTestFinished(() => void vi.useRealTimers());
+  await until('the relay to take a snapshot', async () => restart.mock.calls.length > 0);
+  expect(warn).toHaveBeenCalledWith(expect.any(String), { code: 'HistoryDropped', from: 1, to: own });
+}, 120_000);

@@ -11,7 +11,7 @@ const RETRY_AFTER_MS = 60_000;
 /** Then blocks are fetched as well: one peer that gives its parts slowly would keep this validator behind for hours. */
 const ALONE_MS = 60_000;
 /** Without a block for so long, though peers are far ahead, they have the next one no more. */
-const STUCK_MS = 60_000;
+export const STUCK_MS = 60_000;
 /** Peers tell their height more often: after so long without a word it is the links that were away, or this process. */
 const UNHEARD_MS = 20_000;
 
