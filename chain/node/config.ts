@@ -83,8 +83,7 @@ const nodeFile: Shape<NodeFile> = object(
 /** Throws NodeError 'BadConfig', 'BadKeyFile' or 'BadGenesis', in one line that names file, field and cure. */
 export function loadNodeConfig(home: string, overrides: { apiPort?: number; metricsPort?: number } & KeepSettings = {}): NodeConfig {
   const files = homeFiles(home);
-  if (!existsSync(files.config)) throw new NodeError('BadConfig', `--home ${home}: there is no node.json; make a home directory with "bpci init"`);
-  const file = readJson(files.config, nodeFile, 'BadConfig');
+  const file = loadNodeFile(home);
   const genesis = loadGenesis(files.genesis, files.checked);
   const keys = loadValidatorKeys(files.key);
   const { validators } = genesis.validatorSet;
@@ -100,6 +99,13 @@ export function loadNodeConfig(home: string, overrides: { apiPort?: number; metr
   mustKeepEnough(files.config, { ...DEFAULT_KEEP, ...file, ...keep });
   const withPort = (at: Address, port: number | undefined): Address => (port === undefined ? at : { ...at, port });
   return { ...file, ...keep, api: withPort(file.api, apiPort), metrics: withPort(file.metrics, metricsPort), home, name, keys, genesis };
+}
+
+/** Throws NodeError 'BadConfig'. */
+export function loadNodeFile(home: string): NodeFile {
+  const { config } = homeFiles(home);
+  if (!existsSync(config)) throw new NodeError('BadConfig', `--home ${home}: there is no node.json; make a home directory with "bpci init"`);
+  return readJson(config, nodeFile, 'BadConfig');
 }
 
 /** Who is less far behind than a snapshot is worth needs the blocks. */

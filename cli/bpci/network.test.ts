@@ -1,9 +1,10 @@
 // A network is made in a directory that is not there yet, or in an empty one, which may be a volume that nothing can replace.
-import { existsSync, mkdirSync, readdirSync, statSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect, it } from 'vitest';
+import { homeFiles, loadNodeFile } from '../../chain/node/config.js';
 import { temporaryDirectory } from '../../chain/node/testing/temporaryDirectory.js';
-import { createNetwork, openNetwork, portsOf } from './network.js';
+import { createNetwork, homeOf, movePorts, openNetwork, portsOf } from './network.js';
 
 const settings = { chainId: 'test-chain', validators: 1, blockTimeMs: 1_000, finalityThreshold: 67 };
 
@@ -41,4 +42,22 @@ it('makes none whose validators could not listen', async () => {
 it('makes none where no folder can be made, and says so', async () => {
   const network = { ...settings, accounts: [], ports: portsOf(21_001, 21_101), peers: [] };
   await expect(createNetwork({ ...network, dataDir: '/proc/enc' })).rejects.toThrow('--data-dir /proc/enc: no folder can be made there (ENOENT)');
+});
+
+it('moves the ports of a local network, and keeps all else that its node.json says', async () => {
+  const dataDir = temporaryDirectory();
+  await createNetwork({ ...settings, validators: 3, dataDir, accounts: [], ports: portsOf(21_001, 21_101), peers: [] });
+  const [home, local, far] = [homeOf(dataDir, 1), (port: number) => ({ host: '127.0.0.1', port }), { host: 'far', port: 7 }];
+  const own = { retainBlocks: 300_000, logLevel: 'debug' };
+  writeFileSync(homeFiles(home).config, JSON.stringify({ ...loadNodeFile(home), ...own, api: { host: '0.0.0.0', port: 21_201 }, peers: [local(21_300), local(21_301), far] }));
+  await movePorts(dataDir, 3, portsOf(28_001, 28_101));
+  expect(loadNodeFile(home)).toEqual({ ...own, api: { host: '0.0.0.0', port: 28_201 }, metrics: local(28_102), peer: local(28_301), peers: [local(28_300), local(28_301), far] });
+});
+
+it('moves nothing of a network that was made with --peer', async () => {
+  const dataDir = temporaryDirectory();
+  await createNetwork({ ...settings, dataDir, accounts: [], ports: portsOf(21_001, 21_101), peers: [{ host: '127.0.0.1', port: 21_300 }] });
+  const before = loadNodeFile(homeOf(dataDir, 0));
+  await expect(movePorts(dataDir, 1, portsOf(28_001, 28_101))).rejects.toThrow('start each with "bpci start --home');
+  expect(loadNodeFile(homeOf(dataDir, 0))).toEqual(before);
 });

@@ -3,7 +3,7 @@ import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { rename } from 'node:fs/promises';
 import path from 'node:path';
 import { generateEd25519 } from '../../crypto/ed25519.js';
-import { homeFiles, loadGenesis, type NodeFile } from '../../chain/node/config.js';
+import { homeFiles, loadGenesis, loadNodeFile, type NodeFile } from '../../chain/node/config.js';
 import { createFile, disk, makeDirectory, replaceFile, syncDirectory } from '../../chain/node/storage/durableFile.js';
 import { encodeKeyFile, generateValidatorKeys, validatorOf, type ValidatorKeys } from '../../chain/node/validatorKeys.js';
 import type { Genesis } from '../../chain/types.js';
@@ -163,10 +163,17 @@ function nodeFile({ ports, peers, validators }: Pick<NewNetwork, 'ports' | 'peer
   };
 }
 
-/** Says where the validators of an existing local network listen from now on; nothing else of it changes. */
+/** Says where the validators of an existing local network listen from now on; nothing else of it changes. Throws CliError or NodeError. */
 export async function movePorts(dataDir: string, validators: number, ports: Ports): Promise<void> {
-  for (let index = 0; index < validators; index++) {
-    await replaceFile(disk, homeFiles(homeOf(dataDir, index)).config, jsonBytes(nodeFile({ ports, peers: [], validators }, index)), 0o644);
+  const files = Array.from({ length: validators }, (_, index) => loadNodeFile(homeOf(dataDir, index)));
+  if (files.every(({ peer }) => peer.host !== LOOPBACK)) {
+    throw new CliError(`--data-dir ${dataDir}: its validators are set up for machines of their own, as by "bpci init --peer"; start each with "bpci start --home ${homeOf(dataDir, 0)}" and so on`);
+  }
+  for (const [index, file] of files.entries()) {
+    const local = nodeFile({ ports, peers: [], validators }, index);
+    const moved = (name: 'api' | 'metrics' | 'peer') => ({ ...file[name], port: local[name].port });
+    const peers = file.peers.map((peer, i) => (peer.host === LOOPBACK ? { ...peer, port: ports.peers + i } : peer));
+    await replaceFile(disk, homeFiles(homeOf(dataDir, index)).config, jsonBytes({ ...file, api: moved('api'), metrics: moved('metrics'), peer: moved('peer'), peers }), 0o644);
   }
 }
 
