@@ -39,6 +39,19 @@ it('makes none whose validators could not listen', async () => {
   expect(existsSync(network.dataDir)).toBe(false);
 });
 
+const rich = (name: string) => ({ name, roles: [], balance: 999_999_999e6, stake: 999_999_999e6 });
+
+it.each([
+  [{ accounts: ['a', 'b', 'c', 'd', 'e'].map(rich) }, /accounts: add up to more than .*; lower balances or stakes/],
+  [{ accounts: [rich('creator')] }, '--account creator: that name is taken'],
+  [{ peers: [{ host: 'h', port: 21_001 }] }, 'the port of --peer h:21001 and --api-port would both be 21001'],
+  [{ peers: [{ host: 'h', port: 21_300 }], ports: portsOf(21_001, 21_001) }, '--metrics-port and --api-port would both be 21001'],
+])('makes none that could not start, and leaves nothing behind: %#', async (given, message) => {
+  const dataDir = temporaryDirectory();
+  await expect(createNetwork({ ...settings, dataDir, accounts: [], ports: portsOf(21_001, 21_101), peers: [], ...given })).rejects.toThrow(message);
+  expect(readdirSync(dataDir)).toEqual([]);
+});
+
 it('makes none where no folder can be made, and says so', async () => {
   const network = { ...settings, accounts: [], ports: portsOf(21_001, 21_101), peers: [] };
   await expect(createNetwork({ ...network, dataDir: '/proc/enc' })).rejects.toThrow('--data-dir /proc/enc: no folder can be made there (ENOENT)');

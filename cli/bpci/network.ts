@@ -3,6 +3,7 @@ import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { rename } from 'node:fs/promises';
 import path from 'node:path';
 import { generateEd25519 } from '../../crypto/ed25519.js';
+import { validateGenesis } from '../../chain/ledger/genesis.js';
 import { homeFiles, loadGenesis, loadNodeFile, type NodeFile } from '../../chain/node/config.js';
 import { createFile, disk, makeDirectory, replaceFile, syncDirectory } from '../../chain/node/storage/durableFile.js';
 import { encodeKeyFile, generateValidatorKeys, validatorOf, type ValidatorKeys } from '../../chain/node/validatorKeys.js';
@@ -70,8 +71,12 @@ export function allPorts({ api, metrics, apiOthers, peers }: Ports, validators: 
 
 /** Throws CliError naming the flag. */
 export function mustNotCollide(ports: Ports, validators: number): void {
+  mustDiffer(allPorts(ports, validators));
+}
+
+function mustDiffer(ofOneMachine: [what: string, port: number][]): void {
   const seen = new Map<number, string>();
-  for (const [what, number] of allPorts(ports, validators)) {
+  for (const [what, number] of ofOneMachine) {
     if (number > 65_535) throw new CliError(`${what} would be ${number}, above 65535; choose a lower one`);
     const other = seen.get(number);
     if (other !== undefined) throw new CliError(`${what} and ${other} would both be ${number}; choose ports further apart`);
@@ -86,6 +91,7 @@ export const genesisFile = (dataDir: string): string => path.join(dataDir, 'gene
 export async function createNetwork(network: NewNetwork): Promise<Genesis> {
   const { dataDir, validators, ports, peers } = network;
   if (peers.length === 0) mustNotCollide(ports, validators);
+  for (const { host, port } of peers) mustDiffer([['--api-port', ports.api], ['--metrics-port', ports.metrics], [`the port of --peer ${host}:${port}`, port]]);
   const isThere = existsSync(dataDir);
   if (isThere) mustBeEmpty(dataDir);
   const parent = path.dirname(path.resolve(dataDir));
@@ -129,6 +135,7 @@ async function writeGenesis(directory: string, network: NewNetwork, keys: Valida
   const validators = keys.map((key, index) => validatorOf(`validator-${index}`, key));
   const taken = network.accounts.find(({ name }) => validators.some(({ address }) => address === name));
   if (taken) throw new CliError(`--account ${taken.name}: that name is a validator's, whose account is made with it; choose another`);
+  if (network.accounts.some(({ name }) => name === 'creator')) throw new CliError('--account creator: that name is taken by the key that signs the genesis; choose another');
   for (const account of network.accounts) {
     const pair = generateEd25519();
     await createFile(disk, path.join(directory, 'keys', `${account.name}.key`), encodeKeyFile(pair));
@@ -138,6 +145,8 @@ async function writeGenesis(directory: string, network: NewNetwork, keys: Valida
   await createFile(disk, path.join(directory, 'keys', 'creator.key'), encodeKeyFile(creator));
   const { chainId, blockTimeMs, finalityThreshold, economy, trialDayMs } = network;
   const genesis = newGenesis({ chainId, agreementHash: '', blockTimeMs, finalityThreshold, validators, accounts, economy, trialDayMs }, creator);
+  const [fault] = validateGenesis(genesis);
+  if (fault) throw new CliError(`no validator would start with this genesis: ${fault.path}: ${fault.message}; ${fault.cure}`);
   await createFile(disk, genesisFile(directory), jsonBytes(genesis), 0o644);
   return genesis;
 }
