@@ -82,8 +82,8 @@ export class Transport {
   }
 
   /** An answer as it is, whatever its type and status. Rejects with what the connection failed of. */
-  async text(path: string, timeoutMs: number): Promise<{ status: number; type: string; body: string }> {
-    const response = await this.#send({ path, timeoutMs, signal: AbortSignal.timeout(timeoutMs) });
+  async text(path: string, timeoutMs: number, headers?: Request['headers']): Promise<{ status: number; type: string; body: string }> {
+    const response = await this.#send({ path, timeoutMs, headers, signal: AbortSignal.timeout(timeoutMs) });
     return { status: response.statusCode ?? 0, type: response.headers['content-type'] ?? 'text/plain', body: await readText(response) };
   }
 

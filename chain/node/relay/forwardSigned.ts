@@ -1,33 +1,55 @@
 // What only a validator can sign is asked of one: receipts, whose envelopes carry its signature, the log's cosigned checkpoint, and who is missing while the chain is halted. Who reads them verifies them.
+import { randomUUID } from 'node:crypto';
 import type { RequestListener } from 'node:http';
 import type { EndpointPool } from '../../client/endpointPool.js';
+import { GONE } from '../../client/transport.js';
 import { ApiError } from '../api/apiError.js';
 
 const SIGNED = /^\/v1\/(receipts(\/|\?|$)|log\/checkpoint$|halt$)/;
+/** The header that names the relays that a request has come through: they may follow each other. */
+const PASSED = 'bpci-relays';
+/** Each may ask all that it follows, so the requests multiply with each. */
+const MAX_RELAYS = 3;
+
+interface Answer {
+  status: number;
+  type: string;
+  body: string;
+}
 
 /** Everything else goes to `own`. */
 export function forwardSigned(pool: EndpointPool, timeoutMs: number, own: RequestListener): RequestListener {
+  const self = randomUUID();
   return (request, response) => {
     const { method, url = '' } = request;
     if (method !== 'GET' || !SIGNED.test(url)) return own(request, response);
-    void ask(pool, url, timeoutMs).then(({ status, type, body }) => {
+    const reply = ({ status, type, body }: Answer): void => {
       response.writeHead(status, { 'content-type': type, 'content-length': Buffer.byteLength(body) });
       response.end(body);
-    });
+    };
+    const passed = request.headers[PASSED]?.toString().split(',') ?? [];
+    if (passed.includes(self) || passed.length >= MAX_RELAYS) return reply(notYet(`no validator answers within ${MAX_RELAYS} relays; try again, or ask one of them`));
+    void ask(pool, url, timeoutMs, { [PASSED]: [...passed, self].join(',') }).then(reply);
   };
 }
 
-/** Of the first that answers at all, the best first. */
-async function ask(pool: EndpointPool, path: string, timeoutMs: number): Promise<{ status: number; type: string; body: string }> {
+/** The best first, until one has what is asked for; else the refusal that tells most. */
+async function ask(pool: EndpointPool, path: string, timeoutMs: number, headers: Record<string, string>): Promise<Answer> {
+  const refusals: Answer[] = [];
+  const refusal = (code: number) => refusals.find(({ status }) => status === code);
+  const absent = () => refusal(GONE) ?? refusal(404);
   for (const { transport } of pool.ordered(Date.now())) {
-    try {
-      const answer = await transport.text(path, timeoutMs);
-      // Node's client takes any three digits for a status; its server throws at some.
-      if (answer.status >= 200 && answer.status < 600) return answer;
-    } catch {
-      // The next one; that none answers is said below.
-    }
+    // With an answer at hand, one that is silent must not use up the time that the caller waits.
+    const answer = await transport.text(path, absent() ? Math.ceil(timeoutMs / 3) : timeoutMs, headers).catch(() => undefined);
+    // Node's client takes any three digits for a status; its server throws at some.
+    if (!answer || answer.status < 200 || answer.status >= 600) continue;
+    if (answer.status < 500 && answer.status !== 404 && answer.status !== GONE) return answer;
+    refusals.push(answer);
   }
-  const { status, body } = new ApiError('NotYet', 'no validator answers this relay at the moment; try again, or ask one of them');
+  return absent() ?? refusals[0] ?? notYet('no validator answers this relay at the moment; try again, or ask one of them');
+}
+
+function notYet(message: string): Answer {
+  const { status, body } = new ApiError('NotYet', message);
   return { status, type: 'application/json; charset=utf-8', body: JSON.stringify(body) };
 }
