@@ -27,6 +27,19 @@ it.each([
   await expect(replay).rejects.toBeInstanceOf(CliError);
 });
 
+it('replays no file that ends before the block that it names, but one that names none', async () => {
+  const file = path.join(temporaryDirectory(), 'chain.jsonl');
+  const replay = (height?: number) => {
+    writeFileSync(file, `${JSON.stringify({ genesis: testChain(1).genesis, height })}\n`);
+    const program = new Command();
+    addArchiveCommands(program, () => undefined);
+    return program.parseAsync(['replay', '--file', file], { from: 'user' });
+  };
+  await expect(replay(1)).rejects.toThrow('it ends after block 0, but was to go up to block 1');
+  await expect(replay(0)).resolves.toBeDefined();
+  await expect(replay()).resolves.toBeDefined();
+});
+
 it('exports to the standard output, and nothing else there', async () => {
   const home = temporaryDirectory();
   const { genesis } = testChain(1);
@@ -38,5 +51,5 @@ it('exports to the standard output, and nothing else there', async () => {
   const program = new Command();
   addArchiveCommands(program, (text) => written.push(text));
   await program.parseAsync(['export', '--home', home, '--out', '-'], { from: 'user' }).finally(() => stdout.mockRestore());
-  expect(written.map((line) => JSON.parse(line) as unknown)).toEqual([{ genesis }]);
+  expect(written.map((line) => JSON.parse(line) as unknown)).toEqual([{ genesis, height: 0 }]);
 });

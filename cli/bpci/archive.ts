@@ -88,19 +88,18 @@ async function exportChain({ home, out, to }: { home: string; out: string; to?: 
   if (to !== undefined && to > top) throw new CliError(`--to ${to}: the last final block is ${top}`);
   const isFile = out !== STANDARD_OUTPUT;
   const target = isFile ? await newFile(out) : process.stdout;
-  let last = 0;
+  const last = to ?? top;
   async function* lines(): AsyncIterable<string> {
-    yield `${JSON.stringify({ genesis })}\n`;
+    // The height tells a whole file from what a kill or a broken pipe has left.
+    yield `${JSON.stringify({ genesis, height: last })}\n`;
     for await (const block of blocks) {
-      if (block.header.height > (to ?? top)) return;
+      if (block.header.height > last) return;
       yield `${JSON.stringify(block)}\n`;
-      last = block.header.height;
     }
   }
   try {
     await pipeline(lines, target, { end: isFile });
   } catch (cause) {
-    // The beginning of a chain would pass for the whole one.
     if (isFile) rmSync(out, { force: true });
     throw cause instanceof CliError ? cause : new CliError(`--out ${out}: ${writeFault(cause)}`, 2, { cause });
   }
@@ -119,15 +118,17 @@ async function openFile(file: string): Promise<Chain> {
   await once(stream, 'open').catch(unreadable);
   const lines = createInterface({ input: stream, crlfDelay: Infinity })[Symbol.asyncIterator]();
   const first = await lines.next().catch(unreadable);
-  const { genesis } = parse(file, 1, first.value) as { genesis?: Genesis };
+  // Files of earlier versions do not say how far they go.
+  const { genesis, height: last = 0 } = parse(file, 1, first.value) as { genesis?: Genesis; height?: number };
   const [fault] = genesis ? validateGenesis(genesis) : [];
   if (!genesis || fault) throw new CliError(`--file ${file}: line 1 is no valid genesis document${fault ? ` (${fault.path}: ${fault.message})` : ''}`);
-  return { genesis, blocks: blocksIn(file, lines) };
+  return { genesis, blocks: blocksIn(file, lines, last) };
 }
 
-async function* blocksIn(file: string, lines: AsyncIterator<string>): AsyncIterable<FinalisedBlock> {
+async function* blocksIn(file: string, lines: AsyncIterator<string>, last: number): AsyncIterable<FinalisedBlock> {
   for (let line = 2; ; line++) {
     const { value, done } = await lines.next();
+    if (done && line - 2 < last) throw new CliError(`--file ${file}: it ends after block ${line - 2}, but was to go up to block ${last}; export it again`);
     if (done) return;
     yield blockOf(file, line, parse(file, line, value));
   }
