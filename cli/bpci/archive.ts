@@ -27,14 +27,14 @@ export function addArchiveCommands(program: Command, print: (text: string) => vo
   program
     .command('export')
     .description('write genesis and final blocks as JSON lines')
-    .option('--home <dir>', "a validator's home directory; it may be running", defaultHome)
+    .option('--home <dir>', "a validator's home directory or a relay's data directory; it may be running", defaultHome)
     .requiredOption('--out <file>', 'a file that is not there yet, or - for the standard output')
     .option('--to <height>', 'last block', height)
     .action(async (flags: { home: string; out: string; to?: number }) => (flags.out === STANDARD_OUTPUT ? remark : print)(await exportChain(flags)));
   program
     .command('replay')
     .description('execute the chain again from genesis and compare every certificate and root')
-    .option('--home <dir>', "a validator's home directory; it may be running", defaultHome)
+    .option('--home <dir>', "a validator's home directory or a relay's data directory; it may be running", defaultHome)
     .option('--file <file>', 'an exported chain instead')
     .option('--genesis <file>', 'the genesis document that is trusted: the chain must begin with it')
     .action(async ({ home, file, genesis: trusted }: { home: string; file?: string; genesis?: string }) => {
@@ -66,7 +66,7 @@ interface Chain {
 
 function openHome(home: string): Chain & { height: number } {
   const files = homeFiles(home);
-  if (!existsSync(files.genesis)) throw new CliError(`--home ${home}: there is no genesis.json; name a validator's home directory`);
+  if (!existsSync(files.genesis)) throw new CliError(`--home ${home}: there is no genesis.json; name a validator's home directory or a relay's data directory`);
   const genesis = loadGenesis(files.genesis);
   const store = BlockStore.openReadOnly(files.blocks);
   if (store.bodiesFrom > 1) {

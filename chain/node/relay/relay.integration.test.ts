@@ -81,6 +81,12 @@ it('says what it is, and its state is the validators\' own', async () => {
   expect(block).toMatchObject({ header: (await set.get<{ header: object }>(3, `/v1/blocks/${height}`)).header });
 });
 
+it('keeps its chain so that it can be exported and replayed like a validator\'s', () => {
+  const file = path.join(set.directory, 'relay.jsonl');
+  expect(bpci('export', '--home', path.join(set.directory, 'relay'), '--out', file)).toMatchObject({ code: 0 });
+  expect(bpci('replay', '--file', file, '--genesis', path.join(set.dataDir, 'genesis.json'))).toMatchObject({ code: 0 });
+});
+
 it('has routine blocks held back only while nobody follows it', async () => {
   const asked: unknown[] = [];
   const between = createServer((request, response) => {

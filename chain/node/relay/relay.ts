@@ -1,9 +1,11 @@
 // A relay: follows the chain over the validators' HTTP API, checks and executes every block itself, and serves reads; it has no key, no vote, and promises nothing.
+import { existsSync } from 'node:fs';
 import type { Server } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseAnswer } from '../../../api/parseAnswer.js';
 import { VERSION } from '../../../api/version.js';
 import { generateEd25519 } from '../../../crypto/ed25519.js';
+import { utf8 } from '../../../crypto/encoding.js';
 import { sha256Hex } from '../../../crypto/hash.js';
 import { verifyCertificates } from '../../../receipts/certificates.js';
 import { faulty } from '../../../receipts/quorum.js';
@@ -29,7 +31,7 @@ import { httpSource } from '../snapshot/httpSource.js';
 import { hasHistory, STUCK_MS } from '../snapshot/snapshotCatchUp.js';
 import { adoptInstalled, installSnapshot } from '../snapshot/installSnapshot.js';
 import { SnapshotFiles } from '../snapshot/snapshotFiles.js';
-import { disk, makeDirectory } from '../storage/durableFile.js';
+import { disk, makeDirectory, replaceFile } from '../storage/durableFile.js';
 import { acquireExclusiveLock, type ExclusiveLock } from '../storage/exclusiveLock.js';
 import { forwardSigned } from './forwardSigned.js';
 
@@ -96,6 +98,8 @@ export class Relay {
       await makeDirectory(disk, files.data);
       this.#lock = await acquireExclusiveLock(files.data, this.#identity.publicKey);
       await this.#openChain(files);
+      // For export and replay; only now is it known to be that of the chain here.
+      if (!existsSync(files.genesis)) await replaceFile(disk, files.genesis, utf8(`${JSON.stringify(genesis, null, 2)}\n`), 0o644);
       const listener = forwardSigned(this.#pool, DEFAULT_TIMING.requestMs, apiListener(this.#context()));
       this.#servers.push(await listen(listener, { ...api, flag: '--api-port' }));
       this.#servers.push(await listenForMetrics(this.#metrics, () => this.status(), metrics));
