@@ -1,10 +1,11 @@
 // What bpci status and why-halted say: who is missing, and whom to ask where the one that was asked cannot know.
-import { describe, expect, it } from 'vitest';
+import { Command } from 'commander';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { NodeStatus } from '../../chain/node/api/context.js';
 import { stateHalt } from '../../chain/node/haltStatement.js';
 import { ed25519FromSeed } from '../../crypto/ed25519.js';
 import { testValidators } from '../../receipts/testing/testValidators.js';
-import { haltText, peersText, statusText } from './inspect.js';
+import { addInspectCommands, haltText, peersText, statusText } from './inspect.js';
 
 const { set, ed25519Keys } = testValidators(4);
 const own = { publicKey: set.validators[0]!.ed25519PublicKey, privateKey: ed25519Keys[0]! };
@@ -46,4 +47,12 @@ describe('status', () => {
 it('peers of a node that only follows are not called missing: it has no links', () => {
   const validators = [{ index: 0, address: 'validator-0', connected: false, lastHeight: null }];
   expect(peersText({ index: null, halted: null, validators } as unknown as NodeStatus)).toMatch(/validator-0 +no link/);
+});
+
+it.each(['status', 'peers'])('%s says so where another service answers', async (command) => {
+  const court = vi.spyOn(globalThis, 'fetch').mockResolvedValue(Response.json({ chainId: 'enc-test', jurisdiction: 'EU', height: 7 }));
+  onTestFinished(() => court.mockRestore());
+  const program = new Command();
+  addInspectCommands(program, () => undefined);
+  await expect(program.parseAsync([command, '--endpoint', 'http://court'], { from: 'user' })).rejects.toThrow("--endpoint http://court: this is no validator's API");
 });

@@ -13,7 +13,7 @@ import { isCutOff } from '../../chain/node/nodeStatus.js';
 import { CliError } from './cliError.js';
 import { endpointOption } from './flags.js';
 import { facts, table, timeOf } from './table.js';
-import { ask } from './validatorApi.js';
+import { ask, askStatus } from './validatorApi.js';
 
 export interface Flags {
   endpoint: string;
@@ -28,8 +28,8 @@ export function addInspectCommands(program: Command, print: Print): void {
       .description(description)
       .addOption(endpointOption())
       .option('-o, --output <format>', 'text or json', output, 'text');
-  command('status', 'where the chain is and whether it is halted').action(async (flags: Flags) => show(flags, await ask<NodeStatus>(flags.endpoint, '/v1/status'), statusText, print));
-  command('peers', 'whom this validator hears').action(async (flags: Flags) => show(flags, await ask<NodeStatus>(flags.endpoint, '/v1/status'), peersText, print));
+  command('status', 'where the chain is and whether it is halted').action(async (flags: Flags) => show(flags, await askStatus(flags.endpoint), statusText, print));
+  command('peers', 'whom this validator hears').action(async (flags: Flags) => show(flags, await askStatus(flags.endpoint), peersText, print));
   command('block', 'one block, its certificate verified')
     .argument('<height>', 'a height, or latest')
     .action(async (height: string, flags: Flags) => {
@@ -48,7 +48,7 @@ export function addInspectCommands(program: Command, print: Print): void {
     });
   command('why-halted', 'the signed statement of which validators are missing since when').action(async (flags: Flags) => {
     const [envelope, genesis] = await Promise.all([ask<DsseEnvelope | null>(flags.endpoint, '/v1/halt'), ask<Genesis>(flags.endpoint, '/v1/genesis')]);
-    const { height, index } = await ask<NodeStatus>(flags.endpoint, '/v1/status');
+    const { height, index } = await askStatus(flags.endpoint);
     const set = await setAt(flags.endpoint, genesis, height + 1);
     show(flags, envelope, () => haltText(envelope, set, index), print);
   });

@@ -1,10 +1,18 @@
 // Asks one validator's HTTP API; every way this can fail becomes one line.
+import type { NodeStatus } from '../../chain/node/api/context.js';
 import { CliError } from './cliError.js';
 
 const TIMEOUT_MS = 10_000;
 
 export function ask<T>(endpoint: string, path: string): Promise<T> {
   return request(endpoint, path, {});
+}
+
+/** The court and the traffic light answer the same path with something else. */
+export async function askStatus(endpoint: string): Promise<NodeStatus> {
+  const status = await ask<NodeStatus | null>(endpoint, '/v1/status');
+  if (!Array.isArray(status?.validators)) throw new CliError(`--endpoint ${endpoint}: this is no validator's API; name that of a validator or relay, such as http://127.0.0.1:21001`);
+  return status;
 }
 
 export function send<T>(endpoint: string, path: string, body: object): Promise<T> {
