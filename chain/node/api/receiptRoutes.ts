@@ -60,10 +60,10 @@ export function receiptRoutes(context: ApiContext, longReads: LongReads): Route[
         text('name', 'its name', false),
         { name: 'limit', in: 'query', description: 'at most so many', type: 'integer', default: DEFAULT_LIMIT, minimum: 1, maximum: MAX_LIMIT },
       ],
-      answer: { type: 'object', required: ['receipts'], properties: { receipts: { type: 'array' } } },
+      answer: { type: 'object', required: ['receipts'], properties: { receipts: { type: 'array' }, prunedBefore: { type: 'integer' } } },
       handle: async ({ kind, namespace, name, limit }) => {
         const subject = { kind: kind as string, namespace: namespace as string | undefined, name: name as string | undefined };
-        return { receipts: await longReads.gather(find(context, subject, limit as number)) };
+        return longReads.gather(find(context, subject, limit as number));
       },
     },
   ];
@@ -77,21 +77,29 @@ interface Subject {
   name: string | undefined;
 }
 
-function* find(context: ApiContext, subject: Subject, limit: number): Generator<undefined, ReceiptBundle[]> {
+interface Found {
+  receipts: ReceiptBundle[];
+  /** Where the search came to blocks that are not on this node: there may be more receipts before this height. */
+  prunedBefore?: number;
+}
+
+function* find(context: ApiContext, subject: Subject, limit: number): Generator<undefined, Found> {
   const { store } = context;
   const receipts: ReceiptBundle[] = [];
   let [scanned, length] = [0, 0];
   for (const id of candidates(context, subject)) {
-    if (receipts.length === limit || store.place(id)!.height < store.bodiesFrom || (scanned += 1) > MAX_SCANNED) break;
+    if (receipts.length === limit || (scanned += 1) > MAX_SCANNED) return { receipts };
+    if (store.place(id)!.height < store.bodiesFrom) return { receipts, prunedBefore: store.bodiesFrom };
     if (matches(context, id, subject)) {
       const bundle = receiptBundle(context, id)!;
       length += JSON.stringify(bundle).length;
-      if (length > MAX_LIST_TEXT && receipts.length > 0) break;
+      if (length > MAX_LIST_TEXT && receipts.length > 0) return { receipts };
       receipts.push(bundle);
     }
     yield;
   }
-  return receipts;
+  // Of what was before a snapshot, not even the index is here.
+  return store.headersFrom > 0 && receipts.length < limit ? { receipts, prunedBefore: store.bodiesFrom } : { receipts };
 }
 
 function candidates({ store }: ApiContext, { kind, namespace, name }: Subject): Iterable<string> {
