@@ -6,7 +6,7 @@ import { setAt } from '../../ledger/validators/validatorSets.js';
 import { ApiError } from './apiError.js';
 import type { ApiContext } from './context.js';
 import type { LongReads } from './longReads.js';
-import { hashParameter, type Parameter, type Route } from './route.js';
+import { hashParameter, mustFitKey, type Parameter, type Route } from './route.js';
 import { keptFrom, mustBeKept } from './pruned.js';
 import { setSteps } from './validatorRoutes.js';
 
@@ -62,6 +62,7 @@ export function receiptRoutes(context: ApiContext, longReads: LongReads): Route[
       ],
       answer: { type: 'object', required: ['receipts'], properties: { receipts: { type: 'array' }, prunedBefore: { type: 'integer' } } },
       handle: async ({ kind, namespace, name, limit }) => {
+        mustFitKey('name', [kind, namespace, name].join(''));
         const subject = { kind: kind as string, namespace: namespace as string | undefined, name: name as string | undefined };
         return longReads.gather(find(context, subject, limit as number));
       },

@@ -1,5 +1,6 @@
 // One route of the HTTP API as data: what it takes and answers (for the OpenAPI document and for checking) and what it does.
 import type { Request, Response } from 'express';
+import { keyOfText, MAX_KEY_BYTES } from '../storage/storeKeys.js';
 import { ApiError } from './apiError.js';
 
 export interface Parameter {
@@ -55,11 +56,17 @@ function readParameter(parameter: Parameter, value: unknown): number | string | 
   if (typeof value !== 'string' || value.length > maxLength) {
     throw new ApiError('BadRequest', `parameter "${name}" must be given once, with at most ${maxLength} characters`, name);
   }
+  mustFitKey(name, value);
   if (pattern !== undefined && !new RegExp(pattern).test(value)) {
     throw new ApiError('BadRequest', `parameter "${name}" is "${value.slice(0, 80)}", expected ${parameter.description}`, name);
   }
   if (type === 'string') return value;
   return pattern !== undefined && !/^\d+$/.test(value) ? value : readInteger(parameter, value);
+}
+
+/** Of a text that is looked up in the store, where a character can take three bytes. Throws ApiError 'BadRequest'. */
+export function mustFitKey(name: string, text: string): void {
+  if (Buffer.byteLength(keyOfText(text)) > MAX_KEY_BYTES) throw new ApiError('BadRequest', `parameter "${name}" is too long: nothing is kept under more than ${MAX_KEY_BYTES} bytes`, name);
 }
 
 function readInteger({ name, minimum = 0, maximum = Number.MAX_SAFE_INTEGER }: Parameter, value: string): number {

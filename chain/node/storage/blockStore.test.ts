@@ -42,6 +42,7 @@ describe('BlockStore', () => {
     expect(store.block(4)).toBeUndefined();
     expect([...store.list('')]).toEqual([['height', '3'], ['supply', '10']]); // prettier-ignore
     expect([...store.list('account/')]).toEqual([]);
+    expect(['a', 'supply', 'z'].map((after) => [...store.list('supply', after)].length)).toEqual([1, 0, 0]);
     expect(store.place(sha256Hex('3/7'))).toEqual({ height: 3, index: 7 });
     expect(store.place(sha256Hex('9/9'))).toBeUndefined();
     expect(store.statement({ height: 3, index: 7 })!.predicate.receiptId).toBe(sha256Hex('3/7'));

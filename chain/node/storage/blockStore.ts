@@ -246,7 +246,8 @@ export class BlockStore {
   /** State records whose key has the prefix, in key order, from after `after` on. */
   *list(prefix: string, after?: string): Iterable<[string, string]> {
     const first = keyOfText(prefix);
-    for (const { key, value } of this.#state.getRange({ start: after === undefined ? first : keyOfText(after), exclusiveStart: after !== undefined, snapshot: false })) {
+    const goesOn = after !== undefined && Buffer.compare(Buffer.from(keyOfText(after)), Buffer.from(first)) >= 0;
+    for (const { key, value } of this.#state.getRange({ start: goesOn ? keyOfText(after) : first, exclusiveStart: goesOn, snapshot: false })) {
       if (!key.startsWith(first)) return;
       yield [textOfKey(key), value];
     }

@@ -4,6 +4,8 @@
 const ESCAPE = '\x05';
 const TAKEN = /[\0-\x05]/;
 const SHIFT = 0x40;
+/** lmdb throws at a key above 1,978 bytes; this leaves room for the numbers and prefixes that go with a text. */
+export const MAX_KEY_BYTES = 1_900;
 
 /** Texts without such characters are their own keys. */
 export function keyOfText(text: string): string {
