@@ -67,6 +67,7 @@ describe('submission', () => {
   it('needs no more than are configured for whoever waits for the certified result, as a party that reaches its own validator alone', async () => {
     const client = await network.startedClient({ endpoints: [network.validators[0]!.url] });
     await expect(client.submit('reconcile.report', report)).rejects.toThrow(code('Unreachable', /acknowledged by 1 validators, 2 are needed/));
+    await expect(client.submit('reconcile.report', report)).rejects.toMatchObject({ details: { stored: expect.stringMatching(/^[0-9a-f]{64}$/) as string } });
     const submission = await client.submit('reconcile.report', report, { untilFinal: true });
     network.chain.commit();
     expect(await submission.finalised()).toMatchObject({ code: 'Applied' });

@@ -100,7 +100,7 @@ export class Submitter {
     const decided = new AbortController();
     return new Promise<Acknowledgement[]>((resolve, reject) => {
       let pending = this.#senders.size;
-      const fail = (): void => reject(failure(type, { acknowledged: acknowledged.size, needed, refusals, silent, faulty: this.validators.faulty }));
+      const fail = (): void => reject(failure(type, transaction.id, { acknowledged: acknowledged.size, needed, refusals, silent, faulty: this.validators.faulty }));
       const timer = setTimeout(fail, timeoutMs);
       const ask = (members: Member[]): void => {
         for (const member of members) void this.#persuade(member, transaction, decided.signal).then((answer) => count(member.endpoint.url, answer));
@@ -169,7 +169,7 @@ interface Count {
 }
 
 /** More than f refusals hold one of an honest validator; what fewer say may be a lie. */
-function failure(type: string, { acknowledged, needed, refusals, silent, faulty }: Count): ChainError {
+function failure(type: string, id: string, { acknowledged, needed, refusals, silent, faulty }: Count): ChainError {
   const faults = [...silent].map(([endpoint, fault]) => ({ endpoint, fault }));
   const refusal = mostCommon(refusals);
   if (refusal && refusals.length > faulty)
@@ -179,7 +179,7 @@ function failure(type: string, { acknowledged, needed, refusals, silent, faulty 
   return new ChainError(
     'Unreachable',
     `${type} was acknowledged by ${acknowledged} validators, ${needed} are needed; without a usable answer: ${silentOnes || 'none'}${also}`,
-    { ...(refusal ? { refusal } : {}), faults },
+    { ...(refusal ? { refusal } : {}), ...(acknowledged > 0 ? { stored: id } : {}), faults },
   );
 }
 

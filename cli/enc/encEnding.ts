@@ -12,6 +12,11 @@ const CURES: Partial<Record<ChainError['code'], string>> = {
 
 const NO_ACCOUNT = ', or have somebody open an account for this one: bpci stake bond --key THEIRS --account PUBLIC-KEY --name NAME --amount 1';
 
+function cureOf({ code, details: { stored, refusal } }: ChainError): string {
+  if (stored !== undefined) return `; it may be executed all the same: look with kubectl enc verify ${stored} before you send it again`;
+  return refusal?.code === 'UnknownSender' ? NO_ACCOUNT : (CURES[code] ?? '');
+}
+
 export function encEnding(error: unknown): { exitCode: number; line: string } {
   if (!(error instanceof ChainError)) {
     const { exitCode, line } = endingOf(error);
@@ -20,6 +25,5 @@ export function encEnding(error: unknown): { exitCode: number; line: string } {
   // All validators say the same of what is not there: one of them is enough.
   const [fault] = error.details.faults ?? [];
   const line = error.code === 'NotFound' && fault ? fault.fault : error.message;
-  const cure = error.details.refusal?.code === 'UnknownSender' ? NO_ACCOUNT : (CURES[error.code] ?? '');
-  return { exitCode: ANSWERS.includes(error.code) ? 1 : 2, line: oneLine(`${line}${cure}`) };
+  return { exitCode: ANSWERS.includes(error.code) ? 1 : 2, line: oneLine(`${line}${cureOf(error)}`) };
 }
