@@ -3,8 +3,9 @@ import { describe, expect, it, vi } from 'vitest';
 import type { KubeApi } from '../../kube/kubeApi.js';
 import { KubeError } from '../../kube/kubeError.js';
 import type { Pod } from '../../kube/kubeObject.js';
+import { ClaimUsers } from './claimUsers.js';
 import { claimVolumes, volumeNodes } from './claimVolumes.js';
-import { SoleUse } from './soleUse.js';
+import { isReachedFrom } from './readyVolumes.js';
 
 const ZONE = 'topology.kubernetes.io/zone';
 const podWith = (...volumes: object[]) => ({ metadata: { name: 'db-0', namespace: 'payments', uid: 'u' }, spec: { volumes } }) as unknown as Pod;
@@ -152,6 +153,7 @@ describe('a claim that several pods name', () => {
     return { patch, api: { get: async (path: string) => objects[path.split('/').at(-2)!] ?? { metadata: { name: path.split('/').at(-1) } }, patch } as unknown as KubeApi };
   }
   const pod = podWith(claim('data'));
+  const other = { ...pod, metadata: { ...pod.metadata, name: 'db-1', uid: 'other' } };
 
   it('keeps a pod from a node that cannot reach the volume which another chose', async () => {
     const { api } = stand({ spec: { volumeName: 'pv' } });
@@ -164,10 +166,27 @@ describe('a claim that several pods name', () => {
     await claimVolumes(fresh.api, pod, 'eu-1', new Map());
     expect(fresh.patch.mock.calls[0]![2]).toMatchObject({ metadata: { resourceVersion: '7' } });
     const { api, patch } = stand({ annotations: { 'volume.kubernetes.io/selected-node': 'eu-1' }, spec: { storageClassName: 'waits' } });
-    await claimVolumes(api, pod, 'eu-1', new Map());
-    await expect(claimVolumes(api, pod, 'eu-2', new Map())).rejects.toThrow('is being made for node eu-1');
-    await expect(volumeNodes(api, pod, new Map())).rejects.toThrow('is being made for node eu-1');
+    const users = new ClaimUsers(() => [pod, other]);
+    await claimVolumes(api, pod, 'eu-1', new Map(), users);
+    await expect(claimVolumes(api, other, 'eu-2', new Map(), users)).rejects.toThrow('is being made for node eu-1');
+    await expect(volumeNodes(api, other, new Map(), users)).rejects.toThrow('is being made for node eu-1');
     expect(patch).not.toHaveBeenCalled();
+  });
+
+  it('has it made for another node once the first pod is gone', async () => {
+    const { api, patch } = stand({ annotations: { 'volume.kubernetes.io/selected-node': 'eu-1' }, spec: { storageClassName: 'waits' } });
+    await claimVolumes(api, other, 'eu-2', new Map(), new ClaimUsers(() => [other]));
+    expect(patch.mock.calls[0]![2]).toMatchObject({ metadata: { annotations: { 'volume.kubernetes.io/selected-node': 'eu-2' } } });
+  });
+
+  it('lets only one at a time ask for a place if it is ReadWriteOncePod, or the others would hold room', async () => {
+    const { api } = stand({ spec: { volumeName: 'pv', accessModes: ['ReadWriteOncePod'] } });
+    const users = new ClaimUsers(() => [pod, other]);
+    await volumeNodes(api, pod, new Map(), users);
+    users.giveUp(other);
+    await expect(volumeNodes(api, other, new Map(), users)).rejects.toThrow('pod db-0 uses it');
+    users.giveUp(pod);
+    await expect(volumeNodes(api, other, new Map(), users)).resolves.toHaveLength(1);
   });
 
   it('is not used while it only names a volume', async () => {
@@ -176,9 +195,8 @@ describe('a claim that several pods name', () => {
 
   it('is used by one at a time if it is ReadWriteOncePod', async () => {
     const { api } = stand({ spec: { volumeName: 'pv', accessModes: ['ReadWriteOncePod'] } });
-    const other = { ...pod, metadata: { ...pod.metadata, name: 'db-1', uid: 'other' } };
     let pods = [pod, other];
-    const [sole, restarted] = [new SoleUse(() => pods), new SoleUse(() => pods)];
+    const [sole, restarted] = [new ClaimUsers(() => pods), new ClaimUsers(() => pods)];
     const bound = await Promise.allSettled(pods.map((one) => claimVolumes(api, one, 'eu-1', new Map(), sole)));
     expect(bound).toMatchObject([{ status: 'fulfilled' }, { reason: { message: 'PersistentVolumeClaim data is ReadWriteOncePod, and pod db-0 uses it' } }]);
     pods = [{ ...pod, spec: { ...pod.spec, nodeName: 'eu-1' } }, other];
@@ -186,4 +204,9 @@ describe('a claim that several pods name', () => {
     pods = [{ ...pods[0]!, status: { phase: 'Succeeded' } }, other];
     await expect(claimVolumes(api, other, 'eu-1', new Map(), sole)).resolves.toBeUndefined();
   });
+});
+
+it.each([['Gt', true], ['Lt', false]])('a volume for nodes of a generation %s 3 is reached from one of generation 5: %s', (operator, isReached) => {
+  const volume = { metadata: { name: 'pv' }, spec: { nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions: [{ key: 'generation', operator, values: ['3'] }] }] } } } };
+  expect(isReachedFrom(volume, { metadata: { name: 'eu-1', labels: { generation: '5' } } })).toBe(isReached);
 });

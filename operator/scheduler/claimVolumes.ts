@@ -6,11 +6,10 @@ import type { NodeTerms } from '../../policy/types.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
 import { isKubeError } from '../../kube/kubeError.js';
 import { RESOURCES, type KubeObject, type Pod } from '../../kube/kubeObject.js';
+import { SELECTED_NODE, type ClaimUsers } from './claimUsers.js';
 import { freeVolumes, isReachedFrom, NO_PROVISIONER, nodesWithAll, shareOut, termsOfVolume, type Claim, type Given, type PersistentVolume, type Taken } from './readyVolumes.js';
-import type { SoleUse } from './soleUse.js';
 import { VolumePending, volumesOf } from './volumePending.js';
 
-const SELECTED_NODE = 'volume.kubernetes.io/selected-node';
 const BOUND_TRIES = 30;
 const BOUND_EVERY_MS = 100;
 /** Of one claim: each is compared with every free volume. */
@@ -65,12 +64,6 @@ function mustBeUsable({ metadata, spec: { volumeName, selector, accessModes = []
     throw new VolumePending(`${claim} names more than ${MOST_WANTED} labels, values and access modes: give the volumes that are meant a label of their own, and name that`);
 }
 
-/** Which nodes can use such a volume is known only when it is there. Throws VolumePending. */
-function mustNotBeInTheMaking({ metadata: { name, namespace, annotations } }: Claim, unlessFor?: string): void {
-  const node = annotations?.[SELECTED_NODE];
-  if (node !== undefined && node !== unlessFor) throw new VolumePending(`the volume of PersistentVolumeClaim ${name} is being made for node ${node}: kubectl describe pvc ${name} -n ${namespace} says how far it is`);
-}
-
 const volumeAt = (api: Pick<KubeApi, 'get'>, name: string) => api.get<PersistentVolume>(RESOURCES.PersistentVolume.path(name));
 
 /** Of a volume that is there, or that will be made for the pod's node; undefined of one that has to be there and is not chosen yet. */
@@ -81,7 +74,6 @@ async function termsOf(api: Pick<KubeApi, 'get'>, claim: Claim): Promise<NodeTer
   if (made?.volumeBindingMode !== 'WaitForFirstConsumer')
     throw new VolumePending(`PersistentVolumeClaim ${metadata.name} has no volume yet, and it would not be made for the pod's node: kubectl describe pvc ${metadata.name} -n ${metadata.namespace} says what it waits for`);
   if (made.provisioner === NO_PROVISIONER) return undefined;
-  mustNotBeInTheMaking(claim);
   const expressions = (made.allowedTopologies ?? []).map(({ matchLabelExpressions = [] }) => matchLabelExpressions.map(({ key, values }) => ({ key, operator: 'In', values })));
   return nodeTerms(expressions.map((matchExpressions) => ({ matchExpressions })));
 }
@@ -100,19 +92,21 @@ async function readyNodes(api: Pick<KubeApi, 'get'>, claims: readonly Claim[], t
 }
 
 /** For each volume that not every node can use, those that can. Rejects with VolumePending while nobody knows, or when there are too many. */
-export async function volumeNodes(api: Pick<KubeApi, 'get'>, pod: Pod, taken: Taken, sole?: SoleUse): Promise<NodeTerms[]> {
+export async function volumeNodes(api: Pick<KubeApi, 'get'>, pod: Pod, taken: Taken, users?: ClaimUsers): Promise<NodeTerms[]> {
+  const all: Claim[] = [];
   const found: NodeTerms[] = [];
   const unchosen: Claim[] = [];
   const claims = claimsOf(pod);
   if (claims.size > MOST_CLAIMS) throw new VolumePending(`spec.volumes names ${claims.size} PersistentVolumeClaims, of which at most ${MOST_CLAIMS} are looked up for one pod; put its data on fewer volumes`);
   for (const [path, madeFor] of claims) {
     const claim = await claimAt(api, path, madeFor);
-    sole?.mustBeFree(claim, pod);
+    all.push(claim);
     const terms = await termsOf(api, claim);
     if (terms) found.push(terms);
     else unchosen.push(claim);
   }
   if (unchosen.length > 0) found.push(...(await readyNodes(api, unchosen, taken)));
+  users?.take(all, pod);
   return [...new Map(found.filter(({ length }) => length > 0).map((terms) => [JSON.stringify(terms), terms])).values()];
 }
 
@@ -141,7 +135,7 @@ async function mustBeReached(api: Pick<KubeApi, 'get'>, { metadata, spec }: Clai
 }
 
 /** Says for which node volumes are to be made, and gives claims those that are ready there. Rejects with VolumePending. */
-export async function claimVolumes(api: Pick<KubeApi, 'get' | 'patch'>, pod: Pod, node: string, taken: Taken, sole?: SoleUse): Promise<void> {
+export async function claimVolumes(api: Pick<KubeApi, 'get' | 'patch'>, pod: Pod, node: string, taken: Taken, users?: ClaimUsers): Promise<void> {
   const claims: Claim[] = [];
   const toMake: Claim[] = [];
   const toChoose: Claim[] = [];
@@ -151,8 +145,7 @@ export async function claimVolumes(api: Pick<KubeApi, 'get' | 'patch'>, pod: Pod
     if (claim.spec?.volumeName) await mustBeReached(api, claim, node);
     else ((await classOf(api, claim))?.provisioner === NO_PROVISIONER ? toChoose : toMake).push(claim);
   }
-  for (const claim of toMake) mustNotBeInTheMaking(claim, node);
-  sole?.take(claims, pod);
+  users?.take(claims, pod, node);
   const change = (claim: Claim, { metadata, ...rest }: { metadata?: object; spec?: object }) =>
     api.patch(pathOf(claim), 'application/merge-patch+json', { metadata: { uid: claim.metadata.uid, resourceVersion: claim.metadata.resourceVersion, ...metadata }, ...rest });
   const chosen = await chosenOn(api, toChoose, node, taken);

@@ -17,13 +17,13 @@ import { isKubeError } from '../../kube/kubeError.js';
 import { RESOURCES, type Pod } from '../../kube/kubeObject.js';
 import type { OperatorMetrics } from '../runtime/metrics.js';
 import { bindPod } from './bindPod.js';
+import { ClaimUsers } from './claimUsers.js';
 import { claimVolumes, volumeNodes } from './claimVolumes.js';
 import { decide, hasEnded, isOver, type Followed, type PodStep } from './decide.js';
 import { deletePod } from './deletePod.js';
 import { flowOf } from './flowOf.js';
 import type { PodShow } from './podShow.js';
 import { readTogether } from './readTogether.js';
-import { SoleUse } from './soleUse.js';
 import { VolumePending } from './volumePending.js';
 import { ANYWAY_MS, type WaitingPods } from './waitingPods.js';
 
@@ -92,11 +92,11 @@ export class SchedulerReconciler implements Reconciler {
   /** From where they are looked for before a pod is placed. */
   readonly #volumes: Pick<KubeApi, 'get'>;
   readonly #version: LedgerVersion;
-  readonly #soleUse: SoleUse;
+  readonly #claimUsers: ClaimUsers;
 
   constructor(private readonly sources: SchedulerSources) {
     this.#volumes = readTogether(sources.api);
-    this.#soleUse = new SoleUse(sources.podsIn);
+    this.#claimUsers = new ClaimUsers(sources.podsIn);
     this.#version = new LedgerVersion(sources.client);
   }
 
@@ -167,7 +167,7 @@ export class SchedulerReconciler implements Reconciler {
     const { uid } = pod.metadata;
     const { chain, metrics, waiting } = this.sources;
     if (!(await this.#mayAsk(pod, memory))) return { quiet: 'no verdict admitted it', againMs: ANYWAY_MS };
-    const volumes = await volumeNodes(this.#volumes, pod, this.#takenVolumes, this.#soleUse);
+    const volumes = await volumeNodes(this.#volumes, pod, this.#takenVolumes, this.#claimUsers);
     const told = volumes.length > 0 && (await this.#version.isSecond()) ? { volumes } : {};
     const ask = (specHash: string) => chain.send('placement.request', { podUid: uid, specHash, attempt: waiting.attempts(uid), ...told });
     let result = await ask(podSpecHash(pod));
@@ -220,6 +220,7 @@ export class SchedulerReconciler implements Reconciler {
 
   async #notPlaced(pod: Pod, memory: Memory, result: FinalisedResult): Promise<PassResult> {
     const { code, reason, transactionId, height } = result;
+    this.#claimUsers.giveUp(pod);
     if (code === 'AlreadyEnded' && (memory.decision = await this.#readDecision(pod.metadata.uid, height))) return this.#follow(pod, memory);
     if (code === NOT_ADMITTED && (memory.tooEarly += 1) <= TOO_EARLY_AT_MOST) throw new SchedulingError(code, reason);
     // Whatever changes in the cluster, it brings no verdict: any pod may name this scheduler, and each question would leave another receipt.
@@ -286,7 +287,7 @@ export class SchedulerReconciler implements Reconciler {
     const { decision, receiptId, firstSeen } = memory;
     const { targetNode, height, message = '' } = decision!;
     const region = await this.sources.regions.of(targetNode);
-    await claimVolumes(this.sources.api, pod, targetNode, this.#takenVolumes, this.#soleUse);
+    await claimVolumes(this.sources.api, pod, targetNode, this.#takenVolumes, this.#claimUsers);
     if (!(await this.sources.isNetworkReady(pod))) return { quiet: 'it waits for the NetworkPolicies of its namespace' };
     if ((await this.#bindings.through(() => bindPod(this.sources.api, pod, targetNode, region), flowOf(pod))) === 'gone') return { quiet: 'the pod is gone' };
     memory.bound = true;

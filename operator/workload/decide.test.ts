@@ -212,7 +212,9 @@ describe('status', () => {
     expect(status({ ...red, decisions: [{ pod: 'p', uid: 'p', node: 'eu-1', height: 3, receiptId: 'r' }] }).message).toBe('refused');
   });
   it('of one that waits for orphans says what to delete', () => {
-    expect(status(seen({ deleting: true, child: 'theirs', pods: [ready] })).conditions[0]!.message).toMatch(/Deployment sample-workload is not owned by it, and has to be deleted by hand$/);
+    expect(status(seen({ deleting: true, child: 'theirs', pods: [ready] })).conditions.map(({ reason, message }) => [reason, message])).toEqual(
+      ['PodsRemain', 'BeingDeleted'].map((reason) => [reason, expect.stringMatching(/Deployment sample-workload is not owned by it, and has to be deleted by hand$/) as string]),
+    );
   });
   it.each([[1, undefined], [0, 'invalid']])('with pods ready and generation %i of 1 observed, a failure makes the message %s', (observedGeneration, message) => {
     expect(failure({ readyReplicas: 1, observedGeneration }, 'invalid', seen({}).object).message).toBe(message);

@@ -38,6 +38,7 @@ function isRolledOut({ object, child, childIsApplied }: SeenWorkload): boolean {
 function hindrance(seen: SeenWorkload): string | undefined {
   const { object, child, childIsOurs, preview, refused } = seen;
   if (refused) return refused.reason;
+  if (object.metadata.deletionTimestamp !== undefined && seen.pods.length > 0) return waitsFor(seen);
   if (child && !childIsOurs) return othersOwn(object.spec.kind, object.metadata);
   const against = preview?.decision === 'refuse' ? preview.message : undefined;
   return refusal(seen) ?? cutOff(seen) ?? waiting(seen) ?? against ?? idleJob(seen);
@@ -57,6 +58,7 @@ function message(seen: SeenWorkload): string {
 
 function whyNotReady(seen: SeenWorkload, ready: number): string | undefined {
   const { object, preview } = seen;
+  if (object.metadata.deletionTimestamp !== undefined) return 'BeingDeleted';
   if (cutOff(seen)) return 'CutOff';
   if (ready >= object.spec.replicas) return isRolledOut(seen) ? undefined : 'RollingOut';
   if (preview === null) return 'NamespaceNotEnforced';
