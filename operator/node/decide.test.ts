@@ -85,3 +85,9 @@ describe('reportOf', () => {
     expect(reportOf(leaving).ready).toBe(false);
   });
 });
+
+it('of more labels than the ledger takes, those that Kubernetes knows are kept', () => {
+  const features = Object.fromEntries(Array.from({ length: 300 }, (_, index) => [`feature.node.kubernetes.io/f${index}`, 'true']));
+  const { labels } = reportOf(node('True', { ...features, 'kubernetes.io/os': 'linux' }));
+  expect([labels['kubernetes.io/os'], Object.keys(labels).length]).toEqual(['linux', 250]);
+});

@@ -37,8 +37,16 @@ function allocatableOf({ status }: Node, devices?: readonly string[]): NodeRepor
 
 /** Kubernetes adds the taint a moment after a node is cordoned, and a drain has begun by then: what it evicts would come back there. */
 const CORDONED: Taint = { key: 'node.kubernetes.io/unschedulable', effect: 'NoSchedule' };
+const isCordoned = (taints: readonly { key: string }[]) => taints.some(({ key }) => key === CORDONED.key);
 const taintsOf = ({ spec: { taints = [], unschedulable = false } = {} }: Node): Taint[] =>
-  !unschedulable || taints.some(({ key }) => key === CORDONED.key) ? taints : [...taints, CORDONED];
+  !unschedulable || isCordoned(taints) ? taints : [...taints, CORDONED];
+
+/** The node is not ready any more, or is being drained: no pod is to be placed there from now on. */
+export const closes = (record: NodeRecord, { ready, taints }: NodeReport): boolean => (record.ready && !ready) || (!isCordoned(record.taints) && isCordoned(taints));
+
+/** Kept first where there are too many: node-feature-discovery alone can give hundreds. */
+const WELL_KNOWN = /^((node|topology|node-role)\.)?kubernetes\.io\/|^enc\.metanode\.io/;
+const firstKept = ([a]: [string, string], [b]: [string, string]) => Number(WELL_KNOWN.test(b)) - Number(WELL_KNOWN.test(a)) || (a < b ? -1 : 1);
 
 /** What the Node says by itself; `devices`: extended resources that are asked for. */
 export function reportOf(node: Node, devices?: readonly string[]): NodeReport {
@@ -48,7 +56,7 @@ export function reportOf(node: Node, devices?: readonly string[]): NodeReport {
   return {
     name: metadata.name,
     ready: metadata.deletionTimestamp === undefined && status?.conditions?.find(({ type }) => type === 'Ready')?.status === 'True',
-    labels: Object.fromEntries(labels.toSorted(([a], [b]) => (a < b ? -1 : 1)).slice(0, MAX_LABELS)),
+    labels: Object.fromEntries(labels.toSorted(firstKept).slice(0, MAX_LABELS)),
     taints: taintsOf(node)
       .filter(({ effect }) => EFFECTS.includes(effect))
       .slice(0, MAX_TAINTS)

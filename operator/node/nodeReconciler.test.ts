@@ -91,6 +91,15 @@ it('whose kubelet changes it all the time is reported so often a minute, but at 
   expect(known().ready).toBe(false);
 });
 
+it('that was reported as often as it may be is reported at once when it is cordoned', async () => {
+  let [changes, unschedulable] = [0, false];
+  const { pass, known } = reconciling({ protocol: 2, node: () => ({ ...MEASURED, metadata: { ...MEASURED.metadata, labels: { ...MEASURED.metadata.labels, disk: String(changes) } }, spec: { unschedulable } }) });
+  for (; changes < 15; changes++) await pass();
+  unschedulable = true;
+  await pass();
+  expect(known().taints).toMatchObject([{ key: 'node.kubernetes.io/unschedulable' }]);
+});
+
 describe('a node of an account that has none in this cluster', () => {
   const nodeAccounts = new Set([keyOf('bank').publicKey]);
 

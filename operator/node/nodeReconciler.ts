@@ -10,7 +10,7 @@ import type { EventRecorder } from '../runtime/eventRecorder.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
 import { isKubeError } from '../../kube/kubeError.js';
 import { RESOURCES, type Node, type Pod } from '../../kube/kubeObject.js';
-import { decide, type NodeReport } from './decide.js';
+import { closes, decide, type NodeReport } from './decide.js';
 import { doubtOf } from './doubtOf.js';
 import { labelsToMend } from './placeLabels.js';
 
@@ -65,7 +65,7 @@ export class NodeReconciler implements Reconciler {
     // Only since version 2 a report says what others hold of a node.
     const takesOthers = await this.#version.isSecond();
     const decision = decide(name, node, record, { isDoubted: doubt !== undefined, ...(takesOthers ? { pods: podsOn(name) } : {}) });
-    const result = 'quiet' in decision ? decision : await this.#report(node, decision, record?.ready === true);
+    const result = 'quiet' in decision ? decision : await this.#report(node, decision, record!);
     if (fault) throw fault;
     return doubt || (record && !takesOthers) ? { ...result, againMs: LOOK_AGAIN_MS } : result;
   }
@@ -83,13 +83,12 @@ export class NodeReconciler implements Reconciler {
     }
   }
 
-  async #report(node: Node | undefined, { report, canWait }: { report: NodeReport; canWait: boolean }, wasReady: boolean): Promise<PassResult> {
+  async #report(node: Node | undefined, { report, canWait }: { report: NodeReport; canWait: boolean }, record: NodeRecord): Promise<PassResult> {
     const { name } = report;
     const waitMs = canWait ? this.#toldOfOthers.getRemainingTTL(name) : 0;
     if (waitMs > 0) return { quiet: 'what others hold of it was told a moment ago', againMs: waitMs };
     const reports = this.#reports.get(name) ?? 0;
-    // No pod is to be placed on a node that has gone.
-    if (reports >= MOST_REPORTS && (report.ready || !wasReady)) return { quiet: 'it changes all the time', againMs: this.#reports.getRemainingTTL(name) };
+    if (reports >= MOST_REPORTS && !closes(record, report)) return { quiet: 'it changes all the time', againMs: this.#reports.getRemainingTTL(name) };
     this.#reports.set(name, reports + 1);
     const { chain } = this.sources;
     const { outcome, code, reason, transactionId } = await chain.send('node.report', report);
