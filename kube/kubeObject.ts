@@ -29,7 +29,7 @@ export const isReady = ({ status }: Pod): boolean => status?.conditions?.some(({
 
 export interface Node extends KubeObject {
   spec?: { taints?: { key: string; value?: string; effect: string }[]; unschedulable?: boolean };
-  status?: { conditions?: PodCondition[]; allocatable?: Record<string, string> };
+  status?: { conditions?: PodCondition[]; allocatable?: Record<string, string>; nodeInfo?: { bootID?: string } };
 }
 export interface ConfigMap extends KubeObject {
   data?: Record<string, string>;

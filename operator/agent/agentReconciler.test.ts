@@ -1,5 +1,9 @@
 // Which nodes the agent speaks for, before it has looked at each of them.
 import { expect, it } from 'vitest';
+import { ReadyChain } from '../../chain/ledger/testing/readyChain.js';
+import { keyOf } from '../../chain/ledger/testing/testGenesis.js';
+import { stateKeys, type NodeRecord } from '../../chain/types.js';
+import { MemoryChain } from '../testing/memoryChain.js';
 import { AgentReconciler, type AgentSources } from './agentReconciler.js';
 
 it('speaks for every node of its account from the first beat on, also for one whose new commitment is refused', async () => {
@@ -7,10 +11,32 @@ it('speaks for every node of its account from the first beat on, also for one wh
   const reconciler = new AgentReconciler({
     account: 'agent',
     client: { listState: async () => records, getState: async () => records[0] },
-    node: () => ({}),
+    node: () => ({ metadata: {} }),
     commitments: () => Promise.reject(new Error('its offer is not taken')),
   } as unknown as AgentSources);
   expect(await reconciler.learn()).toEqual(['a', 'b', 'theirs']);
   await expect(reconciler.reconcile('a')).rejects.toThrow('its offer is not taken');
   expect([...reconciler.committed]).toEqual(['a', 'b']);
+});
+
+it('a Node that takes the name of another inherits nothing: what ran there goes, then the record', async () => {
+  const ledger = new ReadyChain();
+  ledger.admit('pod');
+  ledger.place('pod');
+  let uid = 'first';
+  const reconciler = new AgentReconciler({
+    account: keyOf('node-operator').publicKey,
+    client: new MemoryChain(ledger),
+    chain: { send: async (type: 'node.remove', payload: { name: string }) => ledger.run('node-operator', type, payload) },
+    node: () => ({ metadata: { uid } }),
+    commitments: async () => ({ quiet: 'as it is' }),
+  } as unknown as AgentSources);
+  const pass = async () => [await reconciler.reconcile('eu-1'), ledger.record<NodeRecord>(stateKeys.node('eu-1'))?.lost, reconciler.committed.has('eu-1')];
+  expect(await pass()).toEqual([{ quiet: 'as it is' }, undefined, true]);
+  uid = 'second';
+  for (let again = 0; again < 2; again++) expect(await pass()).toMatchObject([{ againMs: 2_000 }, 'another Node has taken its name', false]);
+  ledger.move('pod', 'Failed');
+  await pass();
+  expect(ledger.record(stateKeys.node('eu-1'))).toBeUndefined();
+  expect(await pass()).toEqual([{ quiet: 'as it is' }, undefined, false]);
 });

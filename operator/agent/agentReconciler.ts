@@ -1,6 +1,6 @@
 // Commits nodes to the ledger under the account that answers for them, again when what they can give changes, and removes those that left the cluster: gather → decide → apply.
 import type { ChainClient } from '../../chain/client/types.js';
-import { stateKeys, type EndpointRecord, type NodeCommitment, type NodeRecord } from '../../chain/types.js';
+import { stateKeys, type EndpointRecord, type NodeCommitment, type NodeRecord, type Payloads } from '../../chain/types.js';
 import type { ChainWriter } from '../ledger/chainWriter.js';
 import type { PassResult, Reconciler } from '../runtime/controller.js';
 import type { EventRecorder } from '../runtime/eventRecorder.js';
@@ -25,11 +25,15 @@ export interface AgentSources {
 
 /** Pods and endpoints go by themselves, after their node. */
 const LOOK_AGAIN_MS = 10_000;
+/** A new node waits for that. */
+const REPLACED_MS = 2_000;
 
 export class AgentReconciler implements Reconciler {
   readonly name = 'NodeAgent';
   /** Nodes of the account that the ledger holds as they are. */
   readonly committed = new Set<string>();
+  /** By name, the uid of the Node that the ledger's record is about. */
+  readonly #uids = new Map<string, string | undefined>();
 
   constructor(private readonly sources: AgentSources) {}
 
@@ -48,8 +52,12 @@ export class AgentReconciler implements Reconciler {
   async reconcile(name: string): Promise<PassResult> {
     const { client, chain, node, commitments } = this.sources;
     const { value: record } = await client.getState<NodeRecord>(stateKeys.node(name));
-    if (!node(name)) return this.#leave(name, record);
-    const decision = await commitments(name, node(name), record);
+    const present = node(name);
+    if (record?.operator !== this.sources.account) this.#uids.delete(name);
+    if (!present) return this.#leave(name, record);
+    if (!this.#uids.has(name)) this.#uids.set(name, present.metadata.uid);
+    if (this.#uids.get(name) !== present.metadata.uid) return this.#replace(record!);
+    const decision = await commitments(name, present, record);
     if ('quiet' in decision) {
       // A beat that names somebody else's node is refused, with all others that are in it.
       if (record?.operator === this.sources.account) this.committed.add(name);
@@ -59,13 +67,13 @@ export class AgentReconciler implements Reconciler {
     const { outcome, code, reason, transactionId } = await chain.send('node.commit', decision.commitment);
     if (outcome !== 'applied') throw new CommitmentRefused(code, reason);
     this.committed.add(name);
-    await this.sources.events.record(node(name)!, { type: 'Normal', reason: code, note: `${reason} (receipt ${transactionId})`, action: 'Commit' });
+    await this.sources.events.record(present, { type: 'Normal', reason: code, note: `${reason} (receipt ${transactionId})`, action: 'Commit' });
     return { receiptId: transactionId, ...(decision.againMs === undefined ? {} : { againMs: decision.againMs }) };
   }
 
   /** The stake behind it is free for another then: a cluster whose nodes come and go would run out of it. */
   async #leave(name: string, record: NodeRecord | undefined): Promise<PassResult> {
-    const { account, chain, client } = this.sources;
+    const { account, client } = this.sources;
     if (record?.operator !== account) return { quiet: 'the node is not in the cluster' };
     // Left behind, an endpoint would be of no node, and the next pod with its address would get no calls.
     const endpoints = await client.listState<EndpointRecord>('endpoint/');
@@ -74,9 +82,24 @@ export class AgentReconciler implements Reconciler {
       return { quiet: 'the node has left the cluster; what ran there is still on the ledger', againMs: LOOK_AGAIN_MS };
     }
     if (!(await this.#isGone(name))) return { quiet: 'the node is there, and will be told of', againMs: LOOK_AGAIN_MS };
+    return this.#send('node.remove', { name });
+  }
+
+  /** Another machine may have taken the name: it inherits neither the region nor the TPM quote, and is committed as any new one. */
+  async #replace({ name, lost, allocated }: NodeRecord): Promise<PassResult> {
+    const again = { againMs: REPLACED_MS };
+    if (allocated.pods === 0) return { ...(await this.#send('node.remove', { name })), ...again };
+    if (lost === undefined) return { ...(await this.#send('node.lost', { name, reason: 'another Node has taken its name' })), ...again };
     this.committed.delete(name);
-    const { outcome, code, reason, transactionId } = await chain.send('node.remove', { name });
+    return { quiet: 'what ran on the node that had its name is still on the ledger', ...again };
+  }
+
+  /** It is spoken for no more. */
+  async #send<T extends 'node.remove' | 'node.lost'>(type: T, payload: Payloads[T]): Promise<{ receiptId: string }> {
+    this.committed.delete(payload.name);
+    const { outcome, code, reason, transactionId } = await this.sources.chain.send(type, payload);
     if (outcome !== 'applied') throw new CommitmentRefused(code, reason);
+    if (type === 'node.remove') this.#uids.delete(payload.name);
     return { receiptId: transactionId };
   }
 

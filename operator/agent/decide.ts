@@ -63,8 +63,8 @@ export function decide(node: Node | undefined, place: NodePlace, committed: Node
   return same && !options.again ? { quiet: 'it is committed so' } : { commit: wanted };
 }
 
-/** Whether a change of a node may change what is committed of it: what it can give, or where it is labelled to stand. */
+/** Whether a change of a node may change what is committed of it: which it is, what it has booted, what it can give, or where it is labelled to stand. */
 export function bearsOnCommitment(old: Node, node: Node): boolean {
-  const of = ({ status, metadata: { labels = {} } }: Node) => [status?.allocatable, ...Object.values(PLACE_LABELS).map((label) => labels[label])];
+  const of = ({ status, metadata: { uid, labels = {} } }: Node) => [uid, status?.nodeInfo?.bootID, status?.allocatable, ...Object.values(PLACE_LABELS).map((label) => labels[label])];
   return !isDeepStrictEqual(of(old), of(node));
 }

@@ -43,6 +43,12 @@ export class HealthBook {
     this.#answered.set(name, now);
   }
 
+  /** Of a node that has left: the next of its name is another, and its lease says nothing of how late others are. */
+  forget(name: string): void {
+    this.#answered.delete(name);
+    this.#leases.delete(name);
+  }
+
   /** The leases could not be read. Kubelets may not have got to theirs either, and try again only after some seconds: each has its time again at the next look. */
   unread(): void {
     this.#wasAway = true;

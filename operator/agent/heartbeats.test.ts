@@ -60,3 +60,23 @@ it('gives up no node whose lease is late after the API server was away', async (
   heartbeats.stop();
   expect(new Set(send.mock.calls.map(([type]) => type))).toEqual(new Set(['node.beat']));
 });
+
+it('does not hold the lease of a node that has left against the next of its name', async () => {
+  let [committed, leases] = [['stays', 'n'], ['stays', 'n']];
+  const lost: string[] = [];
+  const heartbeats = new Heartbeats({
+    api: { get: async () => ({ items: leases.map((name) => ({ metadata: { name }, spec: { renewTime: String(Date.now()) } })) }) },
+    chain: { send: async (type: string, { name }: { name: string }) => (type === 'node.lost' && lost.push(name), { outcome: 'applied' }) },
+    logger: silentLogger(),
+    places: [],
+    committed: () => committed,
+  } as unknown as HeartbeatSources);
+  heartbeats.start();
+  await vi.advanceTimersByTimeAsync(8_000);
+  [committed, leases] = [['stays'], ['stays']];
+  await vi.advanceTimersByTimeAsync(60_000);
+  committed = ['stays', 'n'];
+  await vi.advanceTimersByTimeAsync(4_000);
+  heartbeats.stop();
+  expect(lost).toEqual([]);
+});

@@ -31,6 +31,8 @@ export interface HeartbeatSources {
 export class Heartbeats {
   readonly #book = new HealthBook();
   readonly #givenUp = new Set<string>();
+  /** Committed at the last look. */
+  #before: readonly string[] = [];
   #timer: NodeJS.Timeout | undefined;
   #looks = 0;
   /** The beat of this round came to nothing. The next round's would be later than the ledger waits for one, so it is repeated at the next look, once. */
@@ -53,6 +55,7 @@ export class Heartbeats {
     try {
       await Promise.all([this.#probe(), isTime(EVERY.leases) ? this.#readLeases() : undefined]);
       const committed = this.sources.committed();
+      this.#forgetAllBut(committed);
       const health = (name: string) => this.#book.of(name, performance.now());
       const alive = committed.filter((name) => health(name) === 'alive');
       await Promise.all([...committed.filter((name) => health(name) === 'gone').map((name) => this.#giveUp(name)), beats ? this.#beat(alive, isTime(EVERY.beat)) : undefined]);
@@ -60,6 +63,15 @@ export class Heartbeats {
       const { code, message } = describeError(error);
       this.sources.logger.warn(`heartbeat: ${message}`, { code });
     }
+  }
+
+  #forgetAllBut(committed: readonly string[]): void {
+    const now = new Set(committed);
+    for (const name of this.#before.filter((one) => !now.has(one))) {
+      this.#book.forget(name);
+      this.#givenUp.delete(name);
+    }
+    this.#before = committed;
   }
 
   async #probe(): Promise<void> {

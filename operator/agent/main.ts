@@ -22,6 +22,7 @@ import { bearsOnCommitment } from './decide.js';
 import { nodeKeys } from './nodeKeys.js';
 import { offeredCommitments } from './offeredCommitments.js';
 import { ownCommitments } from './ownCommitments.js';
+import { quoteLastsMs } from './quoteAge.js';
 
 async function run(config: AgentConfig): Promise<number> {
   const names = config.nodes.map(({ name }) => name);
@@ -62,6 +63,11 @@ async function run(config: AgentConfig): Promise<number> {
     await startWithPatience(() => client.start(), logger, stopping.signal);
     await Promise.all([nodes.start(), offers?.start()]);
     await startWithPatience(learn, logger, stopping.signal);
+    let lastsMs = quoteLastsMs(client.policySet());
+    client.onPolicySet((set) => {
+      if (quoteLastsMs(set) < lastsMs) for (const name of reconciler.committed) controller.queue.add(name);
+      lastsMs = quoteLastsMs(set);
+    });
     controller.start();
     heartbeats.start();
     endpoints.start();

@@ -1,11 +1,11 @@
-import { beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { PLACE_LABELS } from '../../api/labels.js';
 import { createNodeKey } from '../../chain/client/keyFile.js';
 import { signNodeCommitment } from '../../chain/client/nodeCommitment.js';
 import { signServiceEndpoint } from '../../chain/client/serviceEndpoint.js';
 import { quoteAbout } from '../../chain/client/tpmEvidence.js';
 import { ReadyChain } from '../../chain/ledger/testing/readyChain.js';
-import { keyOf } from '../../chain/ledger/testing/testGenesis.js';
+import { keyOf, testGenesis } from '../../chain/ledger/testing/testGenesis.js';
 import { nodeCommit, nodeSecret } from '../../chain/ledger/testing/samplePayloads.js';
 import { stateKeys, type NodeCommitment, type NodeRecord, type SignedTransaction } from '../../chain/types.js';
 import { PaperTpm } from '../../crypto/testing/paperTpm.js';
@@ -54,7 +54,7 @@ function store() {
     },
     patch: (path: string, _type: string, body: ConfigMap) => {
       // As server-side apply: what others wrote stays.
-      const offer = { ...body, data: { ...offers.get(nameIn(path))?.data, ...body.data } };
+      const offer = { ...offers.get(nameIn(path)), ...body, data: { ...offers.get(nameIn(path))?.data, ...body.data } };
       offers.set(nameIn(path), offer);
       return Promise.resolve(offer);
     },
@@ -239,6 +239,28 @@ describe("a node's own agent and who holds the account", () => {
       const { attestationProof, ...fields } = offered();
       offerThat({ ...fields, attestationProof: { ...attestationProof!, pcrs: { ...attestationProof!.pcrs, 7: '22'.repeat(32) } } });
       await expect(pass()).rejects.toThrow(/forged or none \(OtherPcrs\)/);
+    });
+
+    it('quote anew when its agent has begun again with the same key, as after a reboot', async () => {
+      const [key, tpm] = [createNodeKey(), new PaperTpm()];
+      const quote = vi.fn((blockHash: string, about: Parameters<typeof quoteAbout>[1]) => quoteAbout(blockHash, about, tpm.transmit));
+      for (const begun of [onNode({ key, tpm: { quote } }), onNode({ key, tpm: { quote } })]) for (let passes = 0; passes < 2; passes++) await begun.reconcile('eu-7');
+      expect(quote).toHaveBeenCalledTimes(2);
+    });
+
+    it('hand on at once what answers a challenge that still stands, as after a refusal', async () => {
+      ledger = new ReadyChain({}, testGenesis({ protocol: 2 }));
+      agent = agentOf('node-operator');
+      await pass();
+      await own.reconcile('eu-7');
+      agent = agentOf('node-operator');
+      expect(await pass()).toMatchObject({ receiptId: expect.any(String) as string });
+      expect(committed()).toMatchObject({ attested: {} });
+    });
+
+    it('take no offer of the Node that had its name', async () => {
+      nodes.set('eu-7', { ...node(inEu), metadata: { ...node(inEu).metadata, uid: 'another' } });
+      expect(await pass()).toEqual({ quiet: 'its agent has offered nothing yet' });
     });
 
     it('ask an agent that does not answer every ten minutes at most', async () => {

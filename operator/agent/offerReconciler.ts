@@ -36,6 +36,8 @@ export interface OfferSources {
 
 export class OfferReconciler implements Reconciler {
   readonly name = 'NodeOffer';
+  /** A quote from before this program began may be of another boot. */
+  #hasQuoted = false;
 
   constructor(private readonly sources: OfferSources) {}
 
@@ -51,12 +53,13 @@ export class OfferReconciler implements Reconciler {
     const present = await this.#present(name);
     const commitment = commitmentIn(present);
     const blockHash = challengeIn(present);
-    const again = commitment !== undefined && (tpm ? evidenceFault(commitment, blockHash) !== undefined : commitment.attestationProof !== null);
+    const again = commitment !== undefined && (tpm ? !this.#hasQuoted || evidenceFault(commitment, blockHash) !== undefined : commitment.attestationProof !== null);
     const decision = decide(node, place, commitment, { networkBandwidth, publicKey: key.publicKey, again, keepBack });
     const againMs = tpm ? LOOK_FOR_CHALLENGE_MS : LOOK_AGAIN_MS;
     if ('quiet' in decision) return { ...decision, againMs };
     const attestationProof = tpm ? await tpm.quote(blockHash, { name, blsPublicKey: key.publicKey }) : null;
     await serverSideApply(api, RESOURCES.ConfigMap, offerOf(namespace, node, signNodeCommitment({ chainId, ...decision.commit, attestationProof }, key.privateKey)));
+    this.#hasQuoted = true;
     return { againMs };
   }
 

@@ -54,7 +54,10 @@ export function offeredCommitments({ client, offer, named, challenge, now = () =
     const waitMs = (last?.about === about ? SILENT_MS : ANSWER_MS) - ageMs;
     if (waitMs <= 0) {
       const at = now();
-      challenges.set(name, { blockHash: await challenge(name), at, about });
+      const blockHash = await challenge(name);
+      challenges.set(name, { blockHash, at, about });
+      // After a commitment that was refused, the ledger gives the same again for a while: the offer would not change.
+      if (evidenceFault(commitment, blockHash) === undefined) return undefined;
     }
     return { quiet: 'its agent was asked for a TPM quote', againMs: waitMs > 0 ? waitMs : SILENT_MS };
   }
@@ -62,7 +65,7 @@ export function offeredCommitments({ client, offer, named, challenge, now = () =
   return async (name, node, record) => {
     if (!node) return { quiet: 'the node is not in the cluster' };
     const offered = offer(name);
-    if (!offered) return { quiet: 'its agent has offered nothing yet' };
+    if (!offered || isOfAnother(offered, node)) return { quiet: 'its agent has offered nothing yet' };
     const commitment = commitmentIn(offered);
     const fault = commitment ? offerFault(commitment, node, named) : `it holds no ${OFFER_KEY}`;
     if (!commitment || fault !== undefined) throw refused(name, fault!);
@@ -84,6 +87,9 @@ export function offeredCommitments({ client, offer, named, challenge, now = () =
     return { isDue, look: { againMs: lookAgainMs } };
   }
 }
+
+/** Of the Node that had this name: Kubernetes deletes it in a moment. */
+const isOfAnother = ({ metadata: { ownerReferences = [] } }: ConfigMap, node: Node): boolean => ownerReferences.some(({ kind, uid }) => kind === 'Node' && uid !== node.metadata.uid);
 
 const refused = (name: string, fault: string) => new CommitmentRefused('BadOffer', `the offer of node ${name} is not taken: ${fault}`);
 

@@ -4,13 +4,17 @@ import type { NodeRecord } from '../../chain/types.js';
 import type { PolicySet } from '../../policy/types.js';
 
 const AT_LATEST_MS = 6 * 3_600_000;
-/** An EncCluster may have come meanwhile that asks for younger ones. */
+/** Block time need not keep pace with this program's timers. */
 const LOOK_MS = 3_600_000;
 
-/** `now` in block time, ms. `lookAgainMs`: also where it is renewed now. */
-export function quoteAge(record: Pick<NodeRecord, 'attested'> | undefined, { clusters }: Pick<PolicySet, 'clusters'>, now: number): { isDue: boolean; lookAgainMs: number } {
+export function quoteLastsMs({ clusters }: Pick<PolicySet, 'clusters'>): number {
   const allowed = clusters.flatMap(({ spec }) => (spec.attestation ? [withDefaults('EncCluster', spec).attestation!.maxAgeSeconds * 1_000] : []));
-  const lastsMs = Math.min(AT_LATEST_MS, ...allowed.map((ms) => ms / 2));
+  return Math.min(AT_LATEST_MS, ...allowed.map((ms) => ms / 2));
+}
+
+/** `now` in block time, ms. `lookAgainMs`: also where it is renewed now. */
+export function quoteAge(record: Pick<NodeRecord, 'attested'> | undefined, set: Pick<PolicySet, 'clusters'>, now: number): { isDue: boolean; lookAgainMs: number } {
+  const lastsMs = quoteLastsMs(set);
   const leftMs = (record?.attested?.time ?? -Infinity) + lastsMs - now;
   return { isDue: leftMs <= 0, lookAgainMs: Math.min(LOOK_MS, leftMs > 0 ? leftMs : lastsMs) };
 }
