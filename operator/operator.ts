@@ -230,6 +230,8 @@ export class Operator {
       if (predicate.outcome === 'applied') this.#applied(predicate);
       // A vote may have changed or removed what their objects say is in force. Under protocol version 1 a pass would put back what it removed.
       if (predicate.operationType === 'proposal.execute' && protocolOf(this.options.client.policySet()) >= 2) for (const { addAll } of [bisoPolicies, trafficRules]) addAll();
+      // A case may stay or annul a proposal, of which only its own receipts tell.
+      if (predicate.object?.kind === 'Dispute' && predicate.outcome === 'applied') this.#controllers.proposals.addAll(GATHER_MS);
       this.#addInstructed(this.#controllers.receipts.note(predicate));
     });
     this.#feed.onPolicyChange(() => {

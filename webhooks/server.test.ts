@@ -5,7 +5,7 @@ import { connect, type AddressInfo } from 'node:net';
 import os from 'node:os';
 import path from 'node:path';
 import tls from 'node:tls';
-import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { shareConnections } from '../api/fairShare.js';
 import { issueCertificate, makeAuthority, type PemPair } from '../e2e/cluster/pki/certificates.js';
 import { allowQuietly } from './admission/review.js';
@@ -167,4 +167,11 @@ it('counts what it has answered', async () => {
   const text = await metrics.registry.metrics();
   expect(text).toMatch(/enc_webhook_answers_total\{resource="pods",operation="CREATE",decision="allowed",code="Green"\} \d+/);
   expect(text).toMatch(/enc_webhook_malformed_total [1-9]/);
+});
+
+it.each([['alice@bank.example', 'a person'], ['system:kube-scheduler', 'system:kube-scheduler']])('logs %s as %s, for names can be erased', async (username, user) => {
+  const spies = [vi.spyOn(logger, 'isLevelEnabled').mockReturnValue(true), vi.spyOn(logger, 'log')] as const;
+  onTestFinished(() => spies.forEach((spy) => spy.mockRestore()));
+  await send(review.replace('"userInfo":{}', `"userInfo":{"username":"${username}"}`));
+  expect(spies[1]).toHaveBeenCalledWith(expect.anything(), expect.anything(), expect.objectContaining({ user }));
 });

@@ -4,6 +4,7 @@ import express, { type ErrorRequestHandler, type Express, type Request, type Req
 import { shareConnections } from '../api/fairShare.js';
 import { KEEP_ALIVE_MS } from '../api/http.js';
 import { parseAnswer } from '../api/parseAnswer.js';
+import { isPersonalName } from '../receipts/personalCommitment.js';
 import { ReviewError, readReview, writeReview, type AdmissionRequest } from './admission/review.js';
 import type { Answered } from './answer.js';
 import { largeBodies } from './largeBodies.js';
@@ -72,7 +73,8 @@ function handler(answer: Answer, metrics: Metrics, logger: Logger) {
       detail,
       namespace,
       name,
-      user,
+      // Beside a receipt's id it would tell who that was, also after the name was erased.
+      user: isPersonalName(user) ? 'a person' : user,
       uid,
       receiptId,
       milliseconds,

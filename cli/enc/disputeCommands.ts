@@ -15,7 +15,8 @@ import { CliError } from '../bpci/cliError.js';
 import { facts, oneLine, table, timeOf } from '../bpci/table.js';
 import { readJsonInput } from '../readInput.js';
 import { readGenesis } from './config.js';
-import { readObjectFile, writeObjectFile } from './objectFile.js';
+import { filedTexts } from './filedTexts.js';
+import { readObjectFile, unsignedIn, writeObjectFile } from './objectFile.js';
 import { chainOptions, outputOption, type CommonFlags, type Print } from './options.js';
 import { checked, fileOptions, signingKey, signingOptions, submit, tell, type FileFlags, type SigningFlags } from './signing.js';
 import { startingWith, wholeId } from './wholeId.js';
@@ -25,12 +26,14 @@ import { yamlDocument } from './yamlInput.js';
 export function addDisputeCommands(program: Command, print: Print): void {
   const list = program.command('disputes').description('cases before the Agreement Court; with an id, one of them whole').argument('[id]', 'a case, or the beginning of its id');
   outputOption(chainOptions(list)).action(async (id: string | undefined, flags: CommonFlags) => {
-    const found = await withChain(flags, async ({ client }) => {
+    const isJson = flags.output === 'json';
+    print(await withChain(flags, async ({ client }) => {
       const cases = (await client.listState<CaseRecord>('case/')).map(({ value }) => value);
-      return id === undefined ? cases : [startingWith('case', cases, id)];
-    });
-    if (flags.output === 'json') print(JSON.stringify(id === undefined ? found : found[0], null, 2));
-    else print(id === undefined ? caseTable(found) : caseText(found[0]!));
+      if (id === undefined) return isJson ? JSON.stringify(cases, null, 2) : caseTable(cases);
+      const found = startingWith('case', cases, id);
+      const texts = await filedTexts(client, found);
+      return isJson ? JSON.stringify({ ...found, evidence: found.evidence.map((one) => ({ ...one, text: texts.get(one.hash) })) }, null, 2) : caseText(found, texts);
+    }));
   });
 
   const dispute = program.command('dispute').description('open a case, add evidence, judge it, appeal it');
@@ -104,9 +107,10 @@ async function commit(id: string, flags: CommitFlags, print: Print): Promise<voi
   if (existsSync(flags.ballot)) throw new CliError(`--ballot ${flags.ballot}: is there already; a ballot is never overwritten, choose another name`);
   const award = /^\d{1,15}$/.test(flags.award) ? Number(flags.award) : undefined;
   if (award === undefined) throw new CliError(`--award ${flags.award}: expected a whole number of µBPI from 0 on`);
+  if (award > 0 && !flags.uphold) throw new CliError(`--award ${flags.award}: without --uphold this ballot would dismiss the case; add --uphold, or leave --award out`);
   const { publicKey } = signingKey(flags.key);
   const { id: caseId, tier } = await withChain(flags, async ({ client }) => startingWith('case', (await client.listState<CaseRecord>('case/')).map(({ value }) => value), id));
-  const ballot: Ballot = { upheld: flags.uphold === true, award: flags.uphold ? award : 0, salt: toHex(randomBytes(32)) };
+  const ballot: Ballot = { upheld: flags.uphold === true, award, salt: toHex(randomBytes(32)) };
   try {
     writeFileSync(flags.ballot, `${JSON.stringify(ballot)}\n`, { mode: 0o600, flag: 'wx' });
   } catch (cause) {
@@ -128,7 +132,7 @@ function readEvidence(file: string): Evidence {
 /** Its members alone, or the resource that kubectl takes. */
 function readCase(file: string): CourtPayloads['case.open'] {
   const value = fromFile<CourtPayloads['case.open'] & { kind?: unknown }>(file, 'a case');
-  return value.kind === 'Dispute' ? caseOf(readObjectFile(file, 'Dispute').object.spec) : value;
+  return value.kind === 'Dispute' ? caseOf(unsignedIn(file, value, 'Dispute').spec) : value;
 }
 
 export function caseTable(found: readonly CaseRecord[]): string {
@@ -139,7 +143,7 @@ export function caseTable(found: readonly CaseRecord[]): string {
   return table([['ID', 'CATEGORY', 'REMEDY', 'STATE', 'TIER', 'DECISION', 'UNTIL'], ...rows]);
 }
 
-export function caseText({ id, category, claimant, respondent, remedy, subject, amount, claim, state, tier, deadline, panel, evidence, held, decisions }: CaseRecord): string {
+export function caseText({ id, category, claimant, respondent, remedy, subject, amount, claim, state, tier, deadline, panel, evidence, held, decisions }: CaseRecord, texts: ReadonlyMap<string, string> = new Map()): string {
   const head = facts([
     ['case', id],
     ['category', category],
@@ -151,7 +155,7 @@ export function caseText({ id, category, claimant, respondent, remedy, subject, 
     ['held', formatAmount(held)],
     ['panel', panel.map((member) => `${member.account.slice(0, 16)} (${ballotState(member)}${member.ballot && member.ballot.award > 0 ? ` ${formatAmount(member.ballot.award)}` : ''})`).join(', ') || 'none'],
   ]);
-  const filed = evidence.map(({ type, by, shows }) => `\n  ${type} by ${by === '' ? 'the ledger' : by.slice(0, 16)}: ${oneLine(shows)}`).join('');
+  const filed = evidence.map(({ type, by, shows, hash }) => `\n  ${type} by ${by === '' ? 'the ledger' : by.slice(0, 16)}: ${oneLine(texts.get(hash) ?? shows)}`).join('');
   const decided = decisions.map(({ tier: of, decision, award, reason, height }) => `\n  tier ${of}: ${decision}${award > 0 ? `, ${formatAmount(award)}` : ''} at height ${height}: ${oneLine(reason)}`).join('');
   return `${head}\n\nevidence${filed || '\n  none'}\n\ndecisions${decided || '\n  none yet'}`;
 }

@@ -22,13 +22,25 @@ export interface ObjectFile<R extends Resource> {
 
 /** Throws CliError naming the file and what is wrong: no YAML, another kind, a bad field. */
 export function readObjectFile<K extends Kind>(file: string, kind: K): ObjectFile<ResourceByKind[K]> {
-  const what = `${/^[AEIOU]/.test(kind) ? 'an' : 'a'} ${kind}`;
-  const { document, value } = yamlDocument(file, what);
+  const { document, value } = yamlDocument(file, oneOf(kind));
+  return { file, document, object: objectOf(file, value, kind) };
+}
+
+/** Of a Proposal or Dispute that is sent with one's own key. Throws CliError. */
+export function unsignedIn<K extends 'Proposal' | 'Dispute'>(file: string, value: unknown, kind: K): ResourceByKind[K] {
+  const object = objectOf(file, value, kind);
+  if (object.spec.signature === undefined) return object;
+  throw new CliError(`${inputName(file)}: is signed already, and this would make a second ${kind} without what was added to it; kubectl apply it, or remove spec.signature to begin anew`);
+}
+
+const oneOf = (kind: Kind) => `${/^[AEIOU]/.test(kind) ? 'an' : 'a'} ${kind}`;
+
+function objectOf<K extends Kind>(file: string, value: unknown, kind: K): ResourceByKind[K] {
   const object = value as ResourceByKind[K];
-  if (object.kind !== kind) throw new CliError(`${inputName(file)}: ${object.kind === undefined ? 'has no kind' : `kind is "${String(object.kind)}"`}, expected ${what}`);
+  if (object.kind !== kind) throw new CliError(`${inputName(file)}: ${object.kind === undefined ? 'has no kind' : `kind is "${String(object.kind)}"`}, expected ${oneOf(kind)}`);
   const errors = validateResource(object as Resource);
   if (errors.length > 0) throw new CliError(`${inputName(file)}: ${formatFieldErrors(errors)}`);
-  return { file, document, object };
+  return object;
 }
 
 /** To a file, with a line that says so, or to standard output alone. Rejects with CliError. */

@@ -1,6 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { sample } from '../../api/testing/samples.js';
 import type { ProposalRecord } from '../../chain/governanceTypes.js';
 import { testValidators } from '../../receipts/testing/testValidators.js';
 import { caseTable, caseText, addDisputeCommands } from './disputeCommands.js';
@@ -47,6 +48,7 @@ describe('bad input', () => {
     ['a choice that is none', addProposalCommands, ['vote', 'ab', 'maybe', '--key', 'k'], /approve or reject/],
     ['no key', addProposalCommands, ['vote', 'ab', 'approve'], /--key/],
     ['a proposal without content', addProposalCommands, ['propose', 'p.yaml', '--key', 'k'], /content is missing/],
+    ['an award for a case that is dismissed', addDisputeCommands, ['dispute', 'commit', 'ab', '--ballot', 'new.json', '--award', '5', '--key', 'k'], /add --uphold/],
     ['a proposal that is no YAML', addProposalCommands, ['propose', 'q.yaml', '--key', 'k'], /neither YAML nor JSON/],
     ['a key file that is not there', addProposalCommands, ['vote', 'ab'.repeat(32), 'approve', '--key', 'none', '--endpoints', 'http://127.0.0.1:1', '--genesis', 'g.json'], /none cannot be read/],
     ['a ballot that is there already', addDisputeCommands, ['dispute', 'commit', 'cd', '--ballot', 'b.json', '--key', 'k'], /never overwritten/],
@@ -60,4 +62,13 @@ describe('bad input', () => {
     expect(text).toMatch(line);
     expect(text).not.toMatch(/\n.*at /);
   });
+});
+
+it.each([
+  ['Proposal', addProposalCommands, ['propose'], 'proposer'],
+  ['Dispute', addDisputeCommands, ['dispute', 'open'], 'claimant'],
+] as const)('a %s that is signed already is not sent as a second one', async (kind, add, command, signer) => {
+  const signed = { ...sample(kind), spec: { ...sample(kind).spec, [signer]: keys[0], serial: 1, signature: 'f'.repeat(128) } };
+  const file = path.join(temporaryFolder({ 'signed.json': signed }), 'signed.json');
+  expect(await runEnc(add, [...command, file, '--key', 'k'])).toEqual({ exitCode: 2, text: expect.stringContaining('is signed already') as string });
 });

@@ -11,7 +11,7 @@ import { CliError } from '../bpci/cliError.js';
 import { facts, table, timeOf } from '../bpci/table.js';
 import { inputName } from '../readInput.js';
 import { readGenesis } from './config.js';
-import { readObjectFile, writeObjectFile } from './objectFile.js';
+import { readObjectFile, unsignedIn, writeObjectFile } from './objectFile.js';
 import { chainOptions, outputOption, type CommonFlags, type Print } from './options.js';
 import { checked, fileOptions, signingKey, signingOptions, submit, tell, type FileFlags, type SigningFlags } from './signing.js';
 import { startingWith, wholeId } from './wholeId.js';
@@ -75,7 +75,7 @@ function choice(text: string): boolean {
 function readProposal(file: string): GovernancePayloads['proposal.submit'] {
   const { value } = yamlDocument(file, 'a proposal');
   if ((value as { kind?: unknown }).kind === 'Proposal') {
-    const { spec } = readObjectFile(file, 'Proposal').object;
+    const { spec } = unsignedIn(file, value, 'Proposal');
     return { title: spec.title, reason: spec.reason ?? '', content: contentOf(spec) };
   }
   const { title, reason = '', content } = value as Partial<GovernancePayloads['proposal.submit']>;

@@ -3,6 +3,7 @@ import { formatAmount } from '../../api/amounts.js';
 import type { ConditionInput } from '../../api/conditions.js';
 import type { Dispute, DisputeStatus } from '../../api/index.js';
 import { appealInstruction, ballotState, caseIdOf, disputeInstruction, filingInstruction } from '../../chain/client/disputeObject.js';
+import { hashOfJson } from '../../chain/client/hashOfJson.js';
 import type { CaseRecord } from '../../chain/courtTypes.js';
 import { cutText } from '../../receipts/write/buildStatement.js';
 import { acceptedCondition } from './conditions.js';
@@ -20,6 +21,16 @@ function ready({ record }: Seen): ConditionInput {
   if (state === 'Closed') return { type, status: 'True', reason: last?.decision ?? 'Closed', message: `final: ${last?.reason ?? 'no decision was needed'}` };
   const message = state === 'Decided' ? `${last!.decision} in tier ${last!.tier}: ${last!.reason}; it can be appealed until ${timeOf(deadline)}` : `${state} in tier ${tier} until ${timeOf(deadline)}`;
   return { type, status: 'False', reason: state, message };
+}
+
+/** The ledger takes nothing older than the last that it took of a signer, so one that it refused is not sent again. */
+function accepted(seen: Seen): ConditionInput {
+  const { object, record, waiting } = seen;
+  const isLost = ({ account, evidence, serial }: Dispute['spec']['filings'][number]) =>
+    !waiting.some((one) => one.signer === account && one.serial === serial) && !record!.evidence.some(({ hash }) => hash === (evidence.type === 'commitment' ? evidence['hash'] : hashOfJson(evidence)));
+  const lost = record ? object.spec.filings.findIndex(isLost) : -1;
+  if (lost < 0) return acceptedCondition(seen, 'kubectl enc dispute sign');
+  return { type: 'Accepted', status: 'False', reason: 'FilingNotTaken', message: `the court does not have spec.filings[${lost}], and has taken something later of its signer: file it again while the case takes evidence` };
 }
 
 function shown({ state, height, tier, deadline, held, panel, evidence, decisions }: CaseRecord): Omit<DisputeStatus, 'conditions'> {
@@ -53,7 +64,7 @@ export const disputeParts: InstructedParts<Dispute, CaseRecord> = {
   isOpen: ({ state }) => state !== 'Closed',
   status(seen) {
     const { id, record, refused } = seen;
-    const conditions = [acceptedCondition(seen, 'kubectl enc dispute sign'), ready(seen)];
+    const conditions = [accepted(seen), ready(seen)];
     const caseId = id === undefined ? {} : { caseId: id };
     if (record) return { ...shown(record), ...caseId, conditions };
     return { state: id === undefined ? 'Draft' : refused ? 'Refused' : 'Pending', ...caseId, conditions };

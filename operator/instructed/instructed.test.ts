@@ -88,6 +88,11 @@ describe('a Proposal', () => {
     expect(await pass(kind(), object)).toMatchObject({ sent: ['Proposed', 'BadInstruction', 'Voted'], status: { approve: 1 } });
   });
 
+  it('is accepted once another object has brought all of it to the chain', async () => {
+    await pass(kind(), proposal());
+    expect((await pass(kind(), proposal(), { generation: 1, policyHeight: 0, code: 'Stale', reason: 'sign anew' })).conditions[0]).toBe('Accepted=True/Finalised');
+  });
+
   it('one that the ledger refuses is shown as refused, and its votes are not sent', async () => {
     const object = proposal([[0, true, 1]]);
     object.spec.signature = 'f'.repeat(128);
@@ -122,7 +127,10 @@ describe('a Dispute', () => {
 
     const appeal = signInstruction(chainId, { type: 'case.appeal', payload: { caseId, grounds: 'it erred' }, serial: 3 }, keyOf('processor'));
     object.spec.appeals = [{ account: appeal.signer, grounds: 'it erred', serial: 3, signature: appeal.signature }];
-    expect(await pass(kind(), object)).toMatchObject({ sent: ['Appealed'], status: { state: 'Evidence', tier: 2 } });
+    expect(await pass(kind(), object)).toMatchObject({ sent: ['Appealed'], status: { state: 'Evidence', tier: 2 }, conditions: ['Accepted=True/Finalised', 'Ready=False/Evidence'] });
+
+    object.spec.filings.push({ ...object.spec.filings[0]!, evidence: { type: 'testimony', text: 'signed before the appeal' } });
+    expect(await pass(kind(), object)).toMatchObject({ sent: [], conditions: ['Accepted=False/FilingNotTaken', 'Ready=False/Evidence'] });
   });
 });
 

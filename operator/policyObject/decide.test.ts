@@ -109,3 +109,15 @@ it('an exception whose policy has gone, or names other approvers, is not Ready',
   const { state, conditions } = status({ ...seen({ kind: 'PolicyException', onLedger: ['u', 2], leftMs: 5_000 }), unapproved: ['BisoPolicy eu is not in force'] }, {});
   expect([state, conditions.find(({ type }) => type === 'Ready')]).toEqual(['Active', { type: 'Ready', status: 'False', reason: 'TargetChanged', message: 'BisoPolicy eu is not in force' }]);
 });
+
+describe('where a vote has put the text', () => {
+  it('an object with the same is in force', () => {
+    const same = seen({ onLedger: ['proposal-ab', 0] });
+    expect([plan(same).steps, status(same, {}).state]).toEqual([[], 'Active']);
+    expect(plan({ ...same, hash: 'other' }).steps).toMatchObject([{ type: 'policy.put' }]);
+  });
+  it('one with another is not, though it cannot be deleted', () => {
+    const held = { ...seen({ deleting: true, onLedger: ['u', 1] }), hash: 'other', refused: { generation: 2, policyHeight: 7, code: 'GovernedByVote', reason: 'by vote' } };
+    expect(status(held, {})).toMatchObject({ state: 'Refused', conditions: [{ type: 'Ready', status: 'False' }, { type: 'Removed', reason: 'GovernedByVote' }] });
+  });
+});

@@ -20,8 +20,12 @@ function transactions({ object, member }: SeenPolicyObject): { put: TransactionS
   }
 }
 
-/** A vote changes the text on the ledger, and not the generation. */
-const onLedgerOf = ({ object, hash, member }: SeenPolicyObject) => (isInSync(object, member) && member!.hash !== hash ? undefined : member);
+/** A vote changes the text on the ledger, and not the generation; what it makes is of no object, and of any that has its text. */
+function onLedgerOf({ object, hash, member, refused }: SeenPolicyObject): SeenPolicyObject['member'] {
+  const { uid = '', generation = 0, deletionTimestamp } = object.metadata;
+  if (member?.hash === hash) return member.uid.startsWith('proposal-') ? { ...member, uid, generation } : member;
+  return isInSync(object, member) || (deletionTimestamp !== undefined && refused?.code === 'GovernedByVote') ? undefined : member;
+}
 
 export function plan(seen: SeenPolicyObject): Plan {
   const { object, refused, leftMs = 0 } = seen;

@@ -1,4 +1,5 @@
 // The court's API as a table: agreements (deploy, list, verify), cases, evidence, decisions, appeals; reading is proved, writing is relayed.
+import { otherChain } from '../../api/agreementSubject.js';
 import type { AgreementSpec } from '../../api/index.js';
 import { API_VERSION } from '../../api/labels.js';
 import { schemaErrors } from '../../api/validate/schemaErrors.js';
@@ -87,7 +88,7 @@ export function courtRoutes(context: CourtContext): CourtRoute[] {
     { method: 'get', path: '/v1/agreements', summary: 'Agreements ever deployed, each proved', handle: async () => (await list<AgreementRecord>('agreement/')).toSorted((a, b) => b.value.height - a.value.height).slice(0, MAX_LISTED).map(({ key, value }) => ({ hash: key.slice('agreement/'.length), ...value })) },
     { method: 'get', path: '/v1/agreements/{hash}', summary: 'One agreement by the hash its parties signed', handle: ({ path }) => agreementAt(path) },
     { method: 'post', path: '/v1/agreements', summary: 'Deploys an agreement: a signed agreement.deploy transaction', status: 202, handle: send('agreement.deploy', ofThisCourt) },
-    { method: 'post', path: '/v1/agreements/verify', summary: 'Checks terms and signatures of an agreement: its hash, what is wrong, who has still to sign', handle: ({ body }) => verify(body) },
+    { method: 'post', path: '/v1/agreements/verify', summary: 'Checks terms and signatures of an agreement: its hash, what is wrong, who has still to sign', handle: ({ body }) => verify(body, client.head().chainId) },
     { method: 'get', path: '/v1/cases', summary: 'Cases, by state or category', query: ['state', 'category'], handle: ({ query }) => listCases(() => list<CaseRecord>('case/'), query) },
     { method: 'get', path: '/v1/cases/{id}', summary: 'One case', handle: ({ path }) => caseAt(path) },
     { method: 'get', path: '/v1/cases/{id}/evidence', summary: 'Its evidence, with what each piece was found to show', handle: async ({ path }) => (await caseAt(path)).evidence },
@@ -100,12 +101,16 @@ export function courtRoutes(context: CourtContext): CourtRoute[] {
   ];
 }
 
-function verify(body: unknown): object {
+/** Only its spec is given: it has the name that its terms say. */
+const errorsOn = (chainId: string, agreement: Agreement) =>
+  [...validateAgreement({ ...agreement, metadata: { name: agreement.spec.terms.name ?? agreement.metadata.name } }), ...otherChain(agreement.spec.terms, chainId)];
+
+function verify(body: unknown, chainId: string): object {
   if (typeof body !== 'object' || body === null || Array.isArray(body)) throw new CourtError('BadRequest', 'the body is no Agreement spec', 'body');
   const agreement = { apiVersion: API_VERSION, kind: 'Agreement', metadata: { name: 'agreement' }, spec: body } as unknown as Agreement;
   // All faults of a stranger's megabyte would be a hundred times as long.
   const misshapen = schemaErrors('Agreement', agreement, 'first');
-  const errors = misshapen.length > 0 ? misshapen : validateAgreement(agreement);
+  const errors = misshapen.length > 0 ? misshapen : errorsOn(chainId, agreement);
   if (errors.length > 0) return { hash: null, errors, missing: [] };
   const spec = { ...agreement.spec, signatures: agreement.spec.signatures ?? [] };
   return { hash: agreementHash(spec), ...verifyAgreementSignatures(spec) };

@@ -95,6 +95,9 @@ describe('agreements are verified', () => {
     const { body } = await ask('POST', '/v1/agreements/verify', sample('Agreement').spec);
     expect(body).toMatchObject({ hash: expect.stringMatching(/^[0-9a-f]{64}$/) as string, missing: ['processor'], errors: [{ path: expect.stringContaining('signatures') as string }] });
     expect((await ask('POST', '/v1/agreements/verify', {})).body).toMatchObject({ hash: null });
+    const withTerms = async (terms: object) => (await ask('POST', '/v1/agreements/verify', { ...sample('Agreement').spec, terms: { ...sample('Agreement').spec.terms, ...terms } })).body;
+    expect(await withTerms({ name: 'payments' })).toMatchObject({ hash: expect.any(String) as string });
+    expect(await withTerms({ chainId: 'another' })).toMatchObject({ hash: null, errors: [{ path: 'spec.terms.chainId' }] });
     const endless = { ...sample('Agreement').spec, parties: Array.from({ length: 100_000 }, () => ({})) };
     expect((await ask('POST', '/v1/agreements/verify', endless)).body).toMatchObject({ hash: null, errors: [{ path: 'spec.parties' }] });
   });

@@ -1,0 +1,38 @@
+// What was testified or disclosed in a case: its record has only the hashes, and the texts are in the transactions that filed them.
+import { hashOfJson } from '../../chain/client/hashOfJson.js';
+import type { ChainClient } from '../../chain/client/types.js';
+import type { CaseRecord, Evidence } from '../../chain/courtTypes.js';
+import type { SignedTransaction } from '../../chain/types.js';
+import { CliError } from '../bpci/cliError.js';
+import { remark } from '../runProgram.js';
+import { readBlocks } from './readBlocks.js';
+
+type Filing = { evidence?: Evidence | Evidence[]; payload?: Filing } | null;
+
+/** Of case.open and case.evidence, sent or carried. */
+function evidenceIn(raw: string): Evidence[] {
+  const { type, payload } = (JSON.parse(raw) as SignedTransaction).body;
+  if (type !== 'case.open' && type !== 'case.evidence' && type !== 'instruction.carry') return [];
+  const filing = payload as Filing;
+  return [(filing?.payload ?? filing)?.evidence ?? []].flat();
+}
+
+function textOf(evidence: Evidence): [hash: string, text: string][] {
+  if (evidence.type === 'testimony') return [[hashOfJson(evidence), evidence.text]];
+  return evidence.type === 'disclosure' ? [[hashOfJson(evidence), evidence.content]] : [];
+}
+
+/** By the hash of the evidence, from verified blocks; those are left out whose block nobody gives. */
+export async function filedTexts(client: Pick<ChainClient, 'onBlock'>, { evidence }: CaseRecord): Promise<Map<string, string>> {
+  const heights = new Set(evidence.filter(({ type }) => type === 'testimony' || type === 'disclosure').map(({ height }) => height));
+  const texts: [string, string][] = [];
+  try {
+    // The newest first: older ones may have been dropped.
+    for (const height of [...heights].toReversed())
+      for await (const { transactions } of readBlocks(client, height, height)) texts.push(...transactions.flatMap(evidenceIn).flatMap(textOf));
+  } catch (error) {
+    if (!(error instanceof CliError)) throw error;
+    remark(`warning: not all of the evidence can be shown: ${error.message}`);
+  }
+  return new Map(texts);
+}
