@@ -97,6 +97,8 @@ const NOTICE_BACKOFF = { baseMs: 1_000, maxMs: 60_000 };
 /** What was taken meanwhile is written down together. */
 const TAKEN_AFTER_MS = 1_000;
 /** Placement is quick or not yet: a pod whose verdict is about to be final is tried again within milliseconds. */
+/** Kubernetes binds a volume first, and then its claim. */
+const CLAIM_FOLLOWS_MS = 1_000;
 const SCHEDULER_BACKOFF = { baseMs: 50, maxMs: 30_000 };
 
 export function createControllers(parts: Parts) {
@@ -143,6 +145,7 @@ export function createControllers(parts: Parts) {
   const waiting = new WaitingPods({ addAfter: (key, ms) => scheduler.queue.addAfter(key, ms) }, () => client.head().height);
   informers.volumes.onChange(({ object }) => {
     if (object.status?.phase === 'Available') waiting.somethingChanged();
+    if (object.status?.phase === 'Bound') setTimeout(() => waiting.somethingChanged(), CLAIM_FOLLOWS_MS).unref();
   });
   const schedulerReconciler: SchedulerReconciler = new SchedulerReconciler({
     ...parts,

@@ -161,22 +161,15 @@ describe('a claim that several pods name', () => {
     await expect(claimVolumes(api, pod, 'eu-2', new Map())).rejects.toThrow('cannot be used on node eu-2');
   });
 
-  it('has its volume made for the first node alone; the other pods wait for it', async () => {
+  it('has its volume made for the first node alone; the other pods go there', async () => {
     const fresh = stand({ spec: { storageClassName: 'waits' } });
     await claimVolumes(fresh.api, pod, 'eu-1', new Map());
     expect(fresh.patch.mock.calls[0]![2]).toMatchObject({ metadata: { resourceVersion: '7' } });
     const { api, patch } = stand({ annotations: { 'volume.kubernetes.io/selected-node': 'eu-1' }, spec: { storageClassName: 'waits' } });
-    const users = new ClaimUsers(() => [pod, other]);
-    await claimVolumes(api, pod, 'eu-1', new Map(), users);
-    await expect(claimVolumes(api, other, 'eu-2', new Map(), users)).rejects.toThrow('is being made for node eu-1');
-    await expect(volumeNodes(api, other, new Map(), users)).rejects.toThrow('is being made for node eu-1');
+    await claimVolumes(api, pod, 'eu-1', new Map());
+    await expect(claimVolumes(api, other, 'eu-2', new Map())).rejects.toThrow('is being made for node eu-1');
+    expect(await volumeNodes(api, other, new Map())).toEqual([[{ matchExpressions: [{ key: 'field:metadata.name', operator: 'In', values: ['eu-1'] }] }]]);
     expect(patch).not.toHaveBeenCalled();
-  });
-
-  it('has it made for another node once the first pod is gone', async () => {
-    const { api, patch } = stand({ annotations: { 'volume.kubernetes.io/selected-node': 'eu-1' }, spec: { storageClassName: 'waits' } });
-    await claimVolumes(api, other, 'eu-2', new Map(), new ClaimUsers(() => [other]));
-    expect(patch.mock.calls[0]![2]).toMatchObject({ metadata: { annotations: { 'volume.kubernetes.io/selected-node': 'eu-2' } } });
   });
 
   it('lets only one at a time ask for a place if it is ReadWriteOncePod, or the others would hold room', async () => {

@@ -6,10 +6,12 @@ import type { NodeTerms } from '../../policy/types.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
 import { isKubeError } from '../../kube/kubeError.js';
 import { RESOURCES, type KubeObject, type Pod } from '../../kube/kubeObject.js';
-import { SELECTED_NODE, type ClaimUsers } from './claimUsers.js';
+import type { ClaimUsers } from './claimUsers.js';
 import { freeVolumes, isReachedFrom, NO_PROVISIONER, nodesWithAll, shareOut, termsOfVolume, type Claim, type Given, type PersistentVolume, type Taken } from './readyVolumes.js';
 import { VolumePending, volumesOf } from './volumePending.js';
 
+/** Only its provisioner takes it off again: the volume may be under way. */
+const SELECTED_NODE = 'volume.kubernetes.io/selected-node';
 const BOUND_TRIES = 30;
 const BOUND_EVERY_MS = 100;
 /** Of one claim: each is compared with every free volume. */
@@ -64,6 +66,8 @@ function mustBeUsable({ metadata, spec: { volumeName, selector, accessModes = []
     throw new VolumePending(`${claim} names more than ${MOST_WANTED} labels, values and access modes: give the volumes that are meant a label of their own, and name that`);
 }
 
+const selectedFor = ({ metadata }: Claim): string | undefined => metadata.annotations?.[SELECTED_NODE];
+
 const volumeAt = (api: Pick<KubeApi, 'get'>, name: string) => api.get<PersistentVolume>(RESOURCES.PersistentVolume.path(name));
 
 /** Of a volume that is there, or that will be made for the pod's node; undefined of one that has to be there and is not chosen yet. */
@@ -74,6 +78,8 @@ async function termsOf(api: Pick<KubeApi, 'get'>, claim: Claim): Promise<NodeTer
   if (made?.volumeBindingMode !== 'WaitForFirstConsumer')
     throw new VolumePending(`PersistentVolumeClaim ${metadata.name} has no volume yet, and it would not be made for the pod's node: kubectl describe pvc ${metadata.name} -n ${metadata.namespace} says what it waits for`);
   if (made.provisioner === NO_PROVISIONER) return undefined;
+  const selected = selectedFor(claim);
+  if (selected !== undefined) return nodeTerms([{ matchFields: [{ key: 'metadata.name', operator: 'In', values: [selected] }] }]);
   const expressions = (made.allowedTopologies ?? []).map(({ matchLabelExpressions = [] }) => matchLabelExpressions.map(({ key, values }) => ({ key, operator: 'In', values })));
   return nodeTerms(expressions.map((matchExpressions) => ({ matchExpressions })));
 }
@@ -145,11 +151,13 @@ export async function claimVolumes(api: Pick<KubeApi, 'get' | 'patch'>, pod: Pod
     if (claim.spec?.volumeName) await mustBeReached(api, claim, node);
     else ((await classOf(api, claim))?.provisioner === NO_PROVISIONER ? toChoose : toMake).push(claim);
   }
-  users?.take(claims, pod, node);
+  const other = toMake.find((claim) => (selectedFor(claim) ?? node) !== node);
+  if (other) throw new VolumePending(`the volume of PersistentVolumeClaim ${other.metadata.name} is being made for node ${selectedFor(other)}`);
+  users?.take(claims, pod);
   const change = (claim: Claim, { metadata, ...rest }: { metadata?: object; spec?: object }) =>
     api.patch(pathOf(claim), 'application/merge-patch+json', { metadata: { uid: claim.metadata.uid, resourceVersion: claim.metadata.resourceVersion, ...metadata }, ...rest });
   const chosen = await chosenOn(api, toChoose, node, taken);
   for (const { claim, volume } of chosen) await change(claim, { spec: { volumeName: volume.metadata.name } });
-  for (const claim of toMake) if (claim.metadata.annotations?.[SELECTED_NODE] !== node) await change(claim, { metadata: { annotations: { [SELECTED_NODE]: node } } });
+  for (const claim of toMake) if (selectedFor(claim) === undefined) await change(claim, { metadata: { annotations: { [SELECTED_NODE]: node } } });
   for (const { claim } of chosen) await untilBound(api, pathOf(claim));
 }

@@ -22,6 +22,9 @@ const nothing = (why: string): PodStep => ({ do: 'nothing', why });
 /** It runs no more, and never will. */
 export const isOver = ({ status }: Pod): boolean => status?.phase === 'Succeeded' || status?.phase === 'Failed';
 
+/** It is being deleted, and a finalizer may keep it for ever. */
+export const isHeld = ({ metadata: { deletionTimestamp, finalizers = [] } }: Pod): boolean => deletionTimestamp !== undefined && finalizers.length > 0;
+
 export const hasEnded = ({ state }: Pick<Followed, 'state'>): boolean => state === 'Completed' || state === 'Failed';
 
 /** Whoever reported its end may have been stopped before the pod was deleted: without a placement it holds nothing of its node, and is not to go on. */
@@ -52,6 +55,11 @@ function bound(pod: Pod, node: string, decision: Followed | undefined, lost: str
   return hasEnded(decision) ? followed(pod, decision) : { do: 'transition', to: 'Failed', reason };
 }
 
+function deletedUnbound(pod: Pod, decision: Followed | undefined): PodStep {
+  const reason = 'it is being deleted before it was bound';
+  return isHeld(pod) && decision && !hasEnded(decision) ? { do: 'transition', to: 'Failed', reason } : nothing(reason);
+}
+
 /** `pod` undefined: it is gone. `released`: the ledger knows that it is. `lost(node)`: why the node is; undefined when it is not. */
 export function decide(
   pod: Pod | undefined,
@@ -62,7 +70,7 @@ export function decide(
   if (!pod) return released ? nothing('it is gone and released') : { do: 'transition', to: 'Released', reason: 'the pod is gone' };
   const { nodeName, schedulingGates = [] } = pod.spec;
   if (nodeName) return bound(pod, nodeName, decision, lost(nodeName));
-  if (pod.metadata.deletionTimestamp !== undefined) return nothing('it is being deleted before it was bound');
+  if (pod.metadata.deletionTimestamp !== undefined) return deletedUnbound(pod, decision);
   if (isOver(pod)) return nothing(`it has ended unbound: ${pod.status!.phase}`);
   if (schedulingGates.length > 0) return nothing('it has scheduling gates');
   if (!decision) return { do: 'request' };

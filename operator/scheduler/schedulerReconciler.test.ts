@@ -2,10 +2,14 @@
 import { describe, expect, it, vi } from 'vitest';
 import { legacyPodSpecHash, podSpecHash } from '../../chain/client/podSpecHash.js';
 import { payloadShapes } from '../../chain/ledger/payloadShapes.js';
-import type { SchedulingDecision } from '../../chain/types.js';
+import { ReadyChain } from '../../chain/ledger/testing/readyChain.js';
+import { uidOf } from '../../chain/ledger/testing/samplePayloads.js';
+import { testGenesis } from '../../chain/ledger/testing/testGenesis.js';
+import { stateKeys, type NodeRecord, type SchedulingDecision } from '../../chain/types.js';
 import { KubeError } from '../../kube/kubeError.js';
 import type { Pod } from '../../kube/kubeObject.js';
 import { createMetrics } from '../runtime/metrics.js';
+import { MemoryChain } from '../testing/memoryChain.js';
 import { SchedulerReconciler, type SchedulerSources } from './schedulerReconciler.js';
 import { WaitingPods } from './waitingPods.js';
 
@@ -193,6 +197,14 @@ describe('what another operator began', () => {
     expect([sent(), api.create.mock.calls, api.delete.mock.calls]).toEqual([['placement.request', 'placement.transition'], [], [deleted('p')]]);
   });
 
+  it('a pod that is deleted before it was bound holds no room, however long a finalizer keeps it', async () => {
+    const pod = podOf('p');
+    Object.assign(pod.metadata, { deletionTimestamp: 'now', finalizers: ['example.com/for-ever'] });
+    const { reconciler, payloads } = stand({ pods: [pod], answers: {}, decision: { targetNode: 'eu-1', state: 'Scheduled' } });
+    for (let passes = 0; passes < 2; passes++) await reconciler.reconcile('p');
+    expect(payloads()).toMatchObject([{ podUid: 'p', to: 'Failed' }]);
+  });
+
   it('a pod that has ended itself stays, though the copy of the cluster does not say so yet', async () => {
     const { reconciler, api } = stand({ pods: [podOf('p', { node: 'eu-1', phase: 'Running' })], answers: {}, decision: { targetNode: 'eu-1', state: 'Failed' }, live: podOf('p', { node: 'eu-1', phase: 'Failed' }) });
     expect(await reconciler.reconcile('p')).toEqual({ quiet: 'it has ended' });
@@ -276,4 +288,17 @@ describe('a pod that was placed and cannot get to its node', () => {
     const on = (...values: string[]) => [[{ matchExpressions: [{ key: 'disk', operator: 'In', values }] }]];
     expect([send.mock.calls.map(([, told]) => told.volumes), boundTo()]).toEqual([[on('eu-1', 'eu-2'), on('eu-2')], ['eu-2']]);
   });
+});
+
+it('a pod that was placed and then has to wait for a volume gives its room up, once', async () => {
+  const ledger = new ReadyChain({}, testGenesis({ protocol: 2 }));
+  ledger.admit('p');
+  ledger.place('p');
+  const pod = { metadata: { name: 'p', namespace: 'payments', uid: uidOf('p') }, spec: { containers: [], volumes: [{ name: 'd', persistentVolumeClaim: { claimName: 'd' } }] } } as unknown as Pod;
+  const api = { get: (path: string) => (path.includes('/pods/') ? Promise.resolve(pod) : Promise.reject(new KubeError('NotFound', 404, 'there is none'))) };
+  const send = vi.fn(async (type: 'placement.request', payload: never) => ledger.run('operator', type, payload));
+  const sources = { isEnforced: () => true, pod: () => pod, api, client: new MemoryChain(ledger), chain: { send }, waiting: new WaitingPods({ addAfter: () => undefined }, () => 0), lost: () => undefined };
+  const reconciler = new SchedulerReconciler(sources as unknown as SchedulerSources);
+  for (let passes = 0; passes < 3; passes++) await expect(reconciler.reconcile(uidOf('p'))).rejects.toMatchObject({ code: 'VolumePending' });
+  expect([send.mock.calls.length, ledger.record<NodeRecord>(stateKeys.node('eu-1'))!.allocated.pods]).toEqual([1, 0]);
 });

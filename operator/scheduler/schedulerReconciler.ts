@@ -5,6 +5,7 @@ import { legacyPodSpecHash, podSpecHash } from '../../chain/client/podSpecHash.j
 import type { ChainClient, FinalisedResult } from '../../chain/client/types.js';
 import { stateKeys, type SchedulingDecision } from '../../chain/types.js';
 import { constraintsFrom } from '../../policy/pod/constraintsFrom.js';
+import { nodeTerms } from '../../policy/pod/podFacts.js';
 import type { PodLike } from '../../policy/pod/podLike.js';
 import type { ResourceUsage } from '../../receipts/types.js';
 import { cutText } from '../../receipts/write/buildStatement.js';
@@ -19,7 +20,7 @@ import type { OperatorMetrics } from '../runtime/metrics.js';
 import { bindPod } from './bindPod.js';
 import { ClaimUsers } from './claimUsers.js';
 import { claimVolumes, volumeNodes } from './claimVolumes.js';
-import { decide, hasEnded, isOver, type Followed, type PodStep } from './decide.js';
+import { decide, hasEnded, isHeld, isOver, type Followed, type PodStep } from './decide.js';
 import { deletePod } from './deletePod.js';
 import { flowOf } from './flowOf.js';
 import type { PodShow } from './podShow.js';
@@ -84,6 +85,9 @@ const BINDINGS_AT_ONCE = 24;
 /** Kubernetes writes within a second into a volume whose it is. */
 const TAKEN_MS = 60_000;
 
+/** Every node has a name. */
+const NOWHERE = nodeTerms([{ matchFields: [{ key: 'metadata.name', operator: 'DoesNotExist' }] }]);
+
 export class SchedulerReconciler implements Reconciler {
   readonly name = 'Scheduler';
   readonly #bindings = new Gate(BINDINGS_AT_ONCE);
@@ -104,7 +108,7 @@ export class SchedulerReconciler implements Reconciler {
     const pod = this.sources.pod(uid);
     const memory = this.#memoryOf(uid);
     // A pod that is not bound is asked for: the answer tells of a decision that was made before.
-    if (pod?.spec.nodeName) memory.decision = await this.#decisionOf(uid, memory);
+    if (pod && (pod.spec.nodeName || isHeld(pod))) memory.decision = await this.#decisionOf(uid, memory);
     const step = await this.#next(pod, memory);
     switch (step.do) {
       case 'nothing':
@@ -167,7 +171,10 @@ export class SchedulerReconciler implements Reconciler {
     const { uid } = pod.metadata;
     const { chain, metrics, waiting } = this.sources;
     if (!(await this.#mayAsk(pod, memory))) return { quiet: 'no verdict admitted it', againMs: ANYWAY_MS };
-    const volumes = await volumeNodes(this.#volumes, pod, this.#takenVolumes, this.#claimUsers);
+    const volumes = await volumeNodes(this.#volumes, pod, this.#takenVolumes, this.#claimUsers).catch(async (error: unknown) => {
+      if (error instanceof VolumePending) await this.#giveUpPlace(pod);
+      throw error;
+    });
     const told = volumes.length > 0 && (await this.#version.isSecond()) ? { volumes } : {};
     const ask = (specHash: string) => chain.send('placement.request', { podUid: uid, specHash, attempt: waiting.attempts(uid), ...told });
     let result = await ask(podSpecHash(pod));
@@ -186,6 +193,19 @@ export class SchedulerReconciler implements Reconciler {
     memory.decision = decision;
     memory.receiptId = result.transactionId;
     return this.#follow(pod, memory);
+  }
+
+  /** Of a pod that was placed before it had to wait for a volume: it would hold its room, and keep a node that has gone on the ledger. */
+  async #giveUpPlace(pod: Pod): Promise<void> {
+    if (!(await this.#version.isSecond())) return;
+    const { uid } = pod.metadata;
+    const { client, chain, waiting } = this.sources;
+    const { value: decision } = await client.getState<SchedulingDecision>(stateKeys.decision(uid));
+    if (decision?.state !== 'Scheduled') return;
+    const now = await this.#present(pod);
+    if (!now || now.spec.nodeName) return;
+    const { code } = await chain.send('placement.request', { podUid: uid, specHash: decision.specHash, attempt: waiting.attempts(uid), volumes: [NOWHERE] });
+    if (code === 'Waiting') waiting.somethingChanged();
   }
 
   /** An earlier decision may have ended before the pod was bound. Of a lost node the ledger's answer is newer than what is known here. */
