@@ -24,17 +24,22 @@ it('a Node that takes the name of another inherits nothing: what ran there goes,
   ledger.admit('pod');
   ledger.place('pod');
   let uid = 'first';
-  const reconciler = new AgentReconciler({
+  const begin = () => new AgentReconciler({
+    events: { record: async () => undefined },
     account: keyOf('node-operator').publicKey,
     client: new MemoryChain(ledger),
     chain: { send: async (type: 'node.remove', payload: { name: string }) => ledger.run('node-operator', type, payload) },
     node: () => ({ metadata: { uid } }),
     commitments: async () => ({ quiet: 'as it is' }),
   } as unknown as AgentSources);
+  let reconciler = begin();
   const pass = async () => [await reconciler.reconcile('eu-1'), ledger.record<NodeRecord>(stateKeys.node('eu-1'))?.lost, reconciler.committed.has('eu-1')];
   expect(await pass()).toEqual([{ quiet: 'as it is' }, undefined, true]);
   uid = 'second';
   for (let again = 0; again < 2; again++) expect(await pass()).toMatchObject([{ againMs: 2_000 }, 'another Node has taken its name', false]);
+  reconciler = begin();
+  await reconciler.learn();
+  expect([...reconciler.committed]).toEqual(['us-1']);
   ledger.move('pod', 'Failed');
   await pass();
   expect(ledger.record(stateKeys.node('eu-1'))).toBeUndefined();

@@ -27,6 +27,8 @@ export interface AgentSources {
 const LOOK_AGAIN_MS = 10_000;
 /** A new node waits for that. */
 const REPLACED_MS = 2_000;
+/** By it an agent that has begun since knows, too. */
+const REPLACED = 'another Node has taken its name';
 
 export class AgentReconciler implements Reconciler {
   readonly name = 'NodeAgent';
@@ -45,7 +47,7 @@ export class AgentReconciler implements Reconciler {
     const { account, client } = this.sources;
     const records = (await client.listState<NodeRecord>(stateKeys.node(''))).map(({ value }) => value);
     this.committed.clear();
-    for (const { name, operator } of records) if (operator === account) this.committed.add(name);
+    for (const { name, operator, lost } of records) if (operator === account && lost !== REPLACED) this.committed.add(name);
     return records.map(({ name }) => name);
   }
 
@@ -55,8 +57,7 @@ export class AgentReconciler implements Reconciler {
     const present = node(name);
     if (record?.operator !== this.sources.account) this.#uids.delete(name);
     if (!present) return this.#leave(name, record);
-    if (!this.#uids.has(name)) this.#uids.set(name, present.metadata.uid);
-    if (this.#uids.get(name) !== present.metadata.uid) return this.#replace(record!);
+    if (this.#isAnother(present, record)) return this.#replace(present, record!);
     const decision = await commitments(name, present, record);
     if ('quiet' in decision) {
       // A beat that names somebody else's node is refused, with all others that are in it.
@@ -73,11 +74,10 @@ export class AgentReconciler implements Reconciler {
 
   /** The stake behind it is free for another then: a cluster whose nodes come and go would run out of it. */
   async #leave(name: string, record: NodeRecord | undefined): Promise<PassResult> {
-    const { account, client } = this.sources;
+    const { account } = this.sources;
     if (record?.operator !== account) return { quiet: 'the node is not in the cluster' };
     // Left behind, an endpoint would be of no node, and the next pod with its address would get no calls.
-    const endpoints = await client.listState<EndpointRecord>('endpoint/');
-    if (record.allocated.pods > 0 || endpoints.some(({ value }) => value.nodeId === name)) {
+    if (record.allocated.pods > 0 || (await this.#endpointsOn(name)).length > 0) {
       this.committed.add(name);
       return { quiet: 'the node has left the cluster; what ran there is still on the ledger', againMs: LOOK_AGAIN_MS };
     }
@@ -85,13 +85,29 @@ export class AgentReconciler implements Reconciler {
     return this.#send('node.remove', { name });
   }
 
+  async #endpointsOn(name: string): Promise<EndpointRecord[]> {
+    return (await this.sources.client.listState<EndpointRecord>('endpoint/')).map(({ value }) => value).filter(({ nodeId }) => nodeId === name);
+  }
+
+  #isAnother({ metadata: { name, uid } }: Node, record: NodeRecord | undefined): boolean {
+    if (!this.#uids.has(name)) this.#uids.set(name, uid);
+    return this.#uids.get(name) !== uid || (record?.operator === this.sources.account && record.lost === REPLACED);
+  }
+
   /** Another machine may have taken the name: it inherits neither the region nor the TPM quote, and is committed as any new one. */
-  async #replace({ name, lost, allocated }: NodeRecord): Promise<PassResult> {
+  async #replace(node: Node, { name, lost, allocated }: NodeRecord): Promise<PassResult> {
+    const { chain, events } = this.sources;
     const again = { againMs: REPLACED_MS };
-    if (allocated.pods === 0) return { ...(await this.#send('node.remove', { name })), ...again };
-    if (lost === undefined) return { ...(await this.#send('node.lost', { name, reason: 'another Node has taken its name' })), ...again };
+    if (lost === undefined) return { ...(await this.#send('node.lost', { name, reason: REPLACED })), ...again };
     this.committed.delete(name);
-    return { quiet: 'what ran on the node that had its name is still on the ledger', ...again };
+    if (allocated.pods > 0) {
+      const note = 'it is committed when the pods are gone that were placed on the former Node of its name';
+      await events.record(node, { type: 'Warning', reason: 'NameInUse', note, action: 'Commit' });
+      return { quiet: note, ...again };
+    }
+    // Pods that the chain did not place may stay, and their endpoints with them.
+    await Promise.all((await this.#endpointsOn(name)).map(({ serviceId, endpointUrl }) => chain.send('endpoint.remove', { serviceId, endpointUrl })));
+    return { ...(await this.#send('node.remove', { name })), ...again };
   }
 
   /** It is spoken for no more. */

@@ -152,6 +152,15 @@ describe("a node's own agent and who holds the account", () => {
     expect([...agent.committed]).toEqual(beating);
   });
 
+  it('hand on ever less often what the ledger refuses', async () => {
+    await onNode({ chainId: 'another' }).reconcile('eu-7');
+    for (const againMs of [10_000, 20_000, 40_000]) {
+      await expect(agent.reconcile('eu-7')).rejects.toMatchObject({ code: 'BadCommitment' });
+      expect(await agent.reconcile('eu-7')).toMatchObject({ againMs });
+      now += againMs;
+    }
+  });
+
   it('wait for a node whose place nobody has said, and say so at the node', async () => {
     nodes.set('eu-7', node());
     expect(await onNode().reconcile('eu-7')).toMatchObject({ quiet: expect.stringContaining('nobody has said') as string });
@@ -261,6 +270,8 @@ describe("a node's own agent and who holds the account", () => {
     it('take no offer of the Node that had its name', async () => {
       nodes.set('eu-7', { ...node(inEu), metadata: { ...node(inEu).metadata, uid: 'another' } });
       expect(await pass()).toEqual({ quiet: 'its agent has offered nothing yet' });
+      await own.reconcile('eu-7');
+      expect(await pass()).toMatchObject(askedFor);
     });
 
     it('ask an agent that does not answer every ten minutes at most', async () => {

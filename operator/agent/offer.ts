@@ -16,6 +16,9 @@ export const offerOf = (namespace: string, { metadata: { name, uid } }: Node, co
   data: { [OFFER_KEY]: JSON.stringify(commitment) },
 });
 
+/** Of the Node that had this name: Kubernetes deletes it in a moment. */
+export const isOfAnother = ({ metadata: { ownerReferences = [] } }: ConfigMap, node: Node): boolean => ownerReferences.some(({ kind, uid }) => kind === 'Node' && uid !== node.metadata.uid);
+
 /** The commitment in an offer; undefined where there is none. What is in it is for the ledger to check. */
 export function commitmentIn(offer: ConfigMap | undefined): NodeCommitment | undefined {
   try {

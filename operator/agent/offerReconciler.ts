@@ -10,7 +10,7 @@ import { RESOURCES, type ConfigMap, type Node } from '../../kube/kubeObject.js';
 import { serverSideApply } from '../../kube/serverSideApply.js';
 import type { NodePlace } from './config.js';
 import { decide } from './decide.js';
-import { challengeIn, commitmentIn, offerOf } from './offer.js';
+import { challengeIn, commitmentIn, isOfAnother, offerOf } from './offer.js';
 import { placeOf } from './place.js';
 import type { Quoter } from './tpm.js';
 
@@ -51,7 +51,7 @@ export class OfferReconciler implements Reconciler {
       return { quiet: place };
     }
     const present = await this.#present(name);
-    const commitment = commitmentIn(present);
+    const commitment = present && isOfAnother(present, node) ? undefined : commitmentIn(present);
     const blockHash = challengeIn(present);
     const again = commitment !== undefined && (tpm ? !this.#hasQuoted || evidenceFault(commitment, blockHash) !== undefined : commitment.attestationProof !== null);
     const decision = decide(node, place, commitment, { networkBandwidth, publicKey: key.publicKey, again, keepBack });

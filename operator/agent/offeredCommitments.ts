@@ -7,12 +7,14 @@ import type { ConfigMap, Node } from '../../kube/kubeObject.js';
 import type { CommitmentSource } from './agentReconciler.js';
 import { CommitmentRefused } from './commitmentRefused.js';
 import type { NodePlace } from './config.js';
-import { commitmentIn, NO_CHALLENGE, OFFER_KEY } from './offer.js';
+import { commitmentIn, isOfAnother, NO_CHALLENGE, OFFER_KEY } from './offer.js';
 import { placeOf } from './place.js';
 import { quoteAge } from './quoteAge.js';
 
 /** Of one node, between two commitments: an agent that offers another one all the time does not fill the chain at the account's cost. */
 const APART_MS = 10_000;
+/** Twice as long for each in a row that the ledger did not take, up to this. */
+const MOST_APART_MS = 160_000;
 /** The ledger takes a quote within 60 s of block time; what comes later than this is not sent, for it would be refused at the account's cost. */
 const ANSWER_MS = 50_000;
 /** Whose agent gave no answer at all is not asked again before. */
@@ -39,7 +41,7 @@ interface Challenge {
  * everything else that is in it is between the node's key and the ledger.
  */
 export function offeredCommitments({ client, offer, named, challenge, now = () => performance.now() }: OfferedSources): CommitmentSource {
-  const handedOn = new Map<string, number>();
+  const handedOn = new Map<string, { at: number; signature: string; apartMs: number }>();
   const challenges = new Map<string, Challenge>();
 
   /** Undefined once the offer's quote answers the node's challenge. Throws CommitmentRefused 'BadOffer' where it is forged. */
@@ -71,15 +73,22 @@ export function offeredCommitments({ client, offer, named, challenge, now = () =
     if (!commitment || fault !== undefined) throw refused(name, fault!);
     const again = renewal(commitment, record);
     if (isDeepStrictEqual(record?.commitment, commitment) && !again.isDue) return { quiet: 'it is committed so', ...again.look };
-    const wait = (handedOn.get(name) ?? -Infinity) + APART_MS - now();
+    const { wait, apartMs } = pause(name, record);
     if (wait > 0) return { quiet: 'another commitment of it was handed on a moment ago', againMs: wait };
     const awaited = commitment.attestationProof === null ? undefined : await awaitedQuote(commitment);
     if (awaited) return awaited;
-    handedOn.set(name, now());
+    handedOn.set(name, { at: now(), signature: commitment.commitmentSignature, apartMs });
     // A challenge is answered once.
     challenges.delete(name);
     return { commitment, ...again.look };
   };
+
+  /** ms that are left before the next is handed on, and those after that one should it be refused. */
+  function pause(name: string, record: NodeRecord | undefined): { wait: number; apartMs: number } {
+    const last = handedOn.get(name);
+    if (!last || last.signature === record?.commitment.commitmentSignature) return { wait: (last?.at ?? -Infinity) + APART_MS - now(), apartMs: APART_MS };
+    return { wait: last.at + last.apartMs - now(), apartMs: Math.min(MOST_APART_MS, 2 * last.apartMs) };
+  }
 
   function renewal({ attestationProof }: NodeCommitment, record: NodeRecord | undefined): { isDue: boolean; look: { againMs?: number } } {
     if (attestationProof === null) return { isDue: false, look: {} };
@@ -87,9 +96,6 @@ export function offeredCommitments({ client, offer, named, challenge, now = () =
     return { isDue, look: { againMs: lookAgainMs } };
   }
 }
-
-/** Of the Node that had this name: Kubernetes deletes it in a moment. */
-const isOfAnother = ({ metadata: { ownerReferences = [] } }: ConfigMap, node: Node): boolean => ownerReferences.some(({ kind, uid }) => kind === 'Node' && uid !== node.metadata.uid);
 
 const refused = (name: string, fault: string) => new CommitmentRefused('BadOffer', `the offer of node ${name} is not taken: ${fault}`);
 
