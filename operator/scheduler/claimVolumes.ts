@@ -133,11 +133,16 @@ async function untilBound(api: Pick<KubeApi, 'get'>, path: string): Promise<void
   for (let tries = 0; tries < BOUND_TRIES && (await api.get<Claim>(path)).status?.phase !== 'Bound'; tries++) await sleep(BOUND_EVERY_MS);
 }
 
-/** Another pod may have given the claim its volume since this one was placed. Rejects with VolumePending. */
-async function mustBeReached(api: Pick<KubeApi, 'get'>, { metadata, spec }: Claim, node: string): Promise<void> {
-  const volume = await volumeAt(api, spec!.volumeName!);
-  if (termsOfVolume(volume).length > 0 && !isReachedFrom(volume, await api.get<KubeObject>(RESOURCES.Node.path(node))))
-    throw new VolumePending(`the volume of PersistentVolumeClaim ${metadata.name} cannot be used on node ${node}`);
+/** Another pod may have given a claim its volume since this one was placed. Rejects with VolumePending. */
+async function mustBeReached(api: Pick<KubeApi, 'get'>, claims: readonly Claim[], node: string): Promise<void> {
+  let where: KubeObject | undefined;
+  for (const { metadata, spec: { volumeName } = {} } of claims) {
+    if (!volumeName) continue;
+    const volume = await volumeAt(api, volumeName);
+    if (termsOfVolume(volume).length === 0) continue;
+    where ??= await api.get<KubeObject>(RESOURCES.Node.path(node));
+    if (!isReachedFrom(volume, where)) throw new VolumePending(`the volume of PersistentVolumeClaim ${metadata.name} cannot be used on node ${node}`);
+  }
 }
 
 /** Says for which node volumes are to be made, and gives claims those that are ready there. Rejects with VolumePending. */
@@ -148,9 +153,9 @@ export async function claimVolumes(api: Pick<KubeApi, 'get' | 'patch'>, pod: Pod
   for (const [path, madeFor] of claimsOf(pod)) {
     const claim = await claimAt(api, path, madeFor);
     claims.push(claim);
-    if (claim.spec?.volumeName) await mustBeReached(api, claim, node);
-    else ((await classOf(api, claim))?.provisioner === NO_PROVISIONER ? toChoose : toMake).push(claim);
+    if (!claim.spec?.volumeName) ((await classOf(api, claim))?.provisioner === NO_PROVISIONER ? toChoose : toMake).push(claim);
   }
+  await mustBeReached(api, claims, node);
   const other = toMake.find((claim) => (selectedFor(claim) ?? node) !== node);
   if (other) throw new VolumePending(`the volume of PersistentVolumeClaim ${other.metadata.name} is being made for node ${selectedFor(other)}`);
   users?.take(claims, pod);

@@ -1,7 +1,7 @@
 // Volumes that were made beforehand, as those of local disks: which of them claims can take, and on which nodes (kube-scheduler's VolumeBinding).
 import type { LabelSelector } from '../../api/index.js';
 import { selects } from '../../policy/labelSelector.js';
-import { compareWhole } from '../../policy/placement/wholeNumber.js';
+import { isMetBy } from '../../policy/placement/nodeAffinity.js';
 import { nodeTerms } from '../../policy/pod/podFacts.js';
 import type { NodeSelectorTermLike } from '../../policy/pod/podLike.js';
 import { LARGEST_QUANTITY, parseQuantity, QuantityError } from '../../policy/pod/quantity.js';
@@ -62,10 +62,9 @@ export const termsOfVolume = ({ spec }: PersistentVolume): NodeSelectorTermLike[
 
 export function isReachedFrom(volume: PersistentVolume, { metadata: { name, labels = {} } }: KubeObject): boolean {
   const terms = termsOfVolume(volume);
-  const meets = ({ key, operator, values }: NonNullable<NodeSelectorTermLike['matchExpressions']>[number]) =>
-    operator === 'Gt' || operator === 'Lt' ? compareWhole(operator, labels[key], values?.[0]) : selects({ matchExpressions: [{ key, operator, values }] } as LabelSelector, labels);
+  const labelOf = (key: string) => (Object.hasOwn(labels, key) ? labels[key] : undefined);
   const holds = ({ matchExpressions = [], matchFields = [] }: NodeSelectorTermLike) =>
-    matchExpressions.every(meets) && selects({ matchExpressions: matchFields } as LabelSelector, { 'metadata.name': name });
+    matchExpressions.every((one) => isMetBy(one, labelOf(one.key))) && selects({ matchExpressions: matchFields } as LabelSelector, { 'metadata.name': name });
   return terms.length === 0 || terms.some(holds);
 }
 

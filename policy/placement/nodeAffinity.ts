@@ -7,8 +7,8 @@ import { compareWhole } from './wholeNumber.js';
 type Term = PodFacts['requiredNodeAffinity'][number];
 type Expression = NonNullable<Term['matchExpressions']>[number];
 
-function holds({ key, operator, values = [] }: Expression, node: LedgerNode): boolean {
-  const value = nodeLabel(node, key);
+/** `value`: of the label that it names; undefined where the node has none. */
+export function isMetBy({ operator, values = [] }: Pick<Expression, 'operator' | 'values'>, value: string | undefined): boolean {
   switch (operator) {
     case 'In':
       return value !== undefined && values.includes(value);
@@ -25,6 +25,8 @@ function holds({ key, operator, values = [] }: Expression, node: LedgerNode): bo
       return false;
   }
 }
+
+const holds = (expression: Expression, node: LedgerNode): boolean => isMetBy(expression, nodeLabel(node, expression.key));
 
 /** An empty term matches nothing, as in Kubernetes. */
 export function affinityHolds(terms: readonly Term[], node: LedgerNode): boolean {
