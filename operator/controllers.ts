@@ -96,9 +96,9 @@ const WORKERS = { resource: 4, workload: 8, node: 4, scheduler: 256, enforcement
 const NOTICE_BACKOFF = { baseMs: 1_000, maxMs: 60_000 };
 /** What was taken meanwhile is written down together. */
 const TAKEN_AFTER_MS = 1_000;
-/** Placement is quick or not yet: a pod whose verdict is about to be final is tried again within milliseconds. */
 /** Kubernetes binds a volume first, and then its claim. */
 const CLAIM_FOLLOWS_MS = 1_000;
+/** Placement is quick or not yet: a pod whose verdict is about to be final is tried again within milliseconds. */
 const SCHEDULER_BACKOFF = { baseMs: 50, maxMs: 30_000 };
 
 export function createControllers(parts: Parts) {
@@ -127,9 +127,10 @@ export function createControllers(parts: Parts) {
   const stillRuns = (cluster: string) => podUnder(cluster, { set: client.policySet(), running: parts.running, namespaceLabels, clusterRef });
   const encClusters = resource(informers.encClusters, encClusterKind({ client, policies, validators, stillRuns, namespaces: allNamespaces }), WORKERS.resource);
   const agreements = resource(informers.agreements, agreementKind({ client, policies, now: parts.now }), WORKERS.resource);
-  const bisoPolicies = resource(informers.bisoPolicies, policyObjectKind<BisoPolicy>('BisoPolicy', { policies, now: parts.now }), WORKERS.resource);
-  const trafficRules = resource(informers.trafficRules, policyObjectKind<TrafficRule>('TrafficRule', { policies, now: parts.now }), WORKERS.resource);
-  const policyExceptions = resource(informers.policyExceptions, policyObjectKind<PolicyException>('PolicyException', { policies, now: parts.now, policySet: () => client.policySet() }), WORKERS.resource);
+  const policySources = { policies, now: parts.now, policySet: () => client.policySet() };
+  const bisoPolicies = resource(informers.bisoPolicies, policyObjectKind<BisoPolicy>('BisoPolicy', policySources), WORKERS.resource);
+  const trafficRules = resource(informers.trafficRules, policyObjectKind<TrafficRule>('TrafficRule', policySources), WORKERS.resource);
+  const policyExceptions = resource(informers.policyExceptions, policyObjectKind<PolicyException>('PolicyException', policySources), WORKERS.resource);
   const receipts = new LatestReceipts();
   const proposals = resource(informers.proposals, instructedKind(proposalParts, { client, latest: receipts }), WORKERS.resource);
   const disputes = resource(informers.disputes, instructedKind(disputeParts, { client, latest: receipts }), WORKERS.resource);

@@ -1,6 +1,7 @@
 // Decides what a BisoPolicy, TrafficRule or PolicyException needs to be in force as its spec says, and what its status is.
 import type { ConditionInput } from '../../api/conditions.js';
 import type { PolicyException, PolicyExceptionStatus } from '../../api/index.js';
+import { VOTED_UID } from '../../chain/governanceTypes.js';
 import { transaction, until, type Plan, type TransactionStep } from '../reconcile/plan.js';
 import { isInSync, planRegistration, registrationConditions } from '../reconcile/registration.js';
 import type { StatusPart } from '../reconcile/resourceReconciler.js';
@@ -23,7 +24,7 @@ function transactions({ object, member }: SeenPolicyObject): { put: TransactionS
 /** A vote changes the text on the ledger, and not the generation; what it makes is of no object, and of any that has its text. */
 function onLedgerOf({ object, hash, member, refused }: SeenPolicyObject): SeenPolicyObject['member'] {
   const { uid = '', generation = 0, deletionTimestamp } = object.metadata;
-  if (member?.hash === hash) return member.uid.startsWith('proposal-') ? { ...member, uid, generation } : member;
+  if (member?.hash === hash) return member.uid.startsWith(VOTED_UID) ? { ...member, uid, generation } : member;
   return isInSync(object, member) || (deletionTimestamp !== undefined && refused?.code === 'GovernedByVote') ? undefined : member;
 }
 

@@ -28,8 +28,7 @@ export interface PolicyObjectSources {
   policies: PolicySetReader;
   /** What time it is for the validators, ms since the epoch. */
   now: () => number;
-  /** For PolicyExceptions. */
-  policySet?: () => PolicySet;
+  policySet: () => PolicySet;
 }
 
 export async function gather<R extends PolicyObject>(
@@ -39,6 +38,6 @@ export async function gather<R extends PolicyObject>(
   minHeight?: number,
 ): Promise<SeenPolicyObject<R>> {
   const { member, policyHeight } = await policies.member(object.kind, object.metadata.name, minHeight);
-  const left = object.kind === 'PolicyException' ? { leftMs: Date.parse(object.spec.expiresAt) - now(), unapproved: policySet ? missingApprovals(policySet(), object.spec, 'this exception does nothing there') : [] } : {};
+  const left = object.kind === 'PolicyException' ? { leftMs: Date.parse(object.spec.expiresAt) - now(), unapproved: missingApprovals(policySet(), object.spec, 'this exception does nothing there') } : {};
   return { object, hash: hashOfJson(object.spec), member, policyHeight, refused: refused(policyHeight), ...left };
 }

@@ -3,6 +3,7 @@ import { expect, it, vi } from 'vitest';
 import type { BisoPolicy, Workload } from '../../api/index.js';
 import { FINALIZER } from '../../api/labels.js';
 import { sample } from '../../api/testing/samples.js';
+import { aPolicySet } from '../../policy/testing/builders.js';
 import type { PolicySetReader } from '../ledger/policySetReader.js';
 import { RefusalMemory } from '../ledger/refusalMemory.js';
 import { policyObjectKind } from '../policyObject/policyObjectKind.js';
@@ -23,7 +24,7 @@ function stand() {
   const policies = { member: async () => ({ member: undefined, policyHeight: 7 }) } as unknown as PolicySetReader;
   const hands = { api: { patch: async () => ({}) }, chain: { send } } as unknown as Hands;
   const informer = { get: () => object } as unknown as Informer<BisoPolicy>;
-  const reconciler = new ResourceReconciler(policyObjectKind<BisoPolicy>('BisoPolicy', { policies, now: () => 0 }), informer, { ...hands, journal: journalTelling(() => send('reconcile.report')) }, new RefusalMemory(REFUSAL_STANDS_MS), { record: async () => undefined } as unknown as EventRecorder);
+  const reconciler = new ResourceReconciler(policyObjectKind<BisoPolicy>('BisoPolicy', { policies, now: () => 0, policySet: aPolicySet }), informer, { ...hands, journal: journalTelling(() => send('reconcile.report')) }, new RefusalMemory(REFUSAL_STANDS_MS), { record: async () => undefined } as unknown as EventRecorder);
   return { object, reconciler, puts: () => send.mock.calls.filter(([type]) => type === 'policy.put').length };
 }
 

@@ -5,13 +5,12 @@ import { LABELS, RUNTIME_LABELS } from '../../api/labels.js';
 import { othersOwn } from '../reconcile/carryOut.js';
 import { registrationConditions } from '../reconcile/registration.js';
 import type { StatusPart } from '../reconcile/resourceReconciler.js';
-import type { Deployment, Pod } from '../../kube/kubeObject.js';
+import { isReady, type Deployment, type Pod } from '../../kube/kubeObject.js';
 import { NOT_ENFORCED, waitsFor } from './decide.js';
 import { MAX_DECISIONS, type SeenWorkload } from './gather.js';
 
 const MAX_MESSAGE = 4_096;
 const condition = ({ status }: Pod, type: string) => status?.conditions?.find((one) => one.type === type);
-const isReady = (pod: Pod) => condition(pod, 'Ready')?.status === 'True';
 
 /** What the API server answered to the pods that could not be created; of a Deployment only, Jobs tell it by events. */
 function refusal({ child }: SeenWorkload): string | undefined {
