@@ -206,7 +206,7 @@ spec:
                             items: { type: string, maxLength: 63 }
                 attestation:
                   title: AttestationDemand
-                  description: Where the data's class demands it, pods are placed only on nodes whose commitment has a TPM 2.0 quote (agreement 1.2); left out, no class does.
+                  description: Where the data's class demands it, pods are placed, and stay, only on nodes whose commitment has a TPM 2.0 quote (agreement 1.2); left out, no class does.
                   type: object
                   required: [classifications]
                   properties:
@@ -246,7 +246,7 @@ spec:
                       x-kubernetes-list-type: set
                       items: { type: string, maxLength: 64, pattern: '^[0-9a-f]{64}$' }
                     maxAgeSeconds:
-                      description: How old a node's quote may be when a pod is placed there.
+                      description: How old a node's quote may be when a pod is placed there; of pods that run there, an older one is only reported.
                       type: integer
                       format: int32
                       default: 86400

@@ -29,7 +29,7 @@ export interface EncClusterSpec {
   relays: RelaySettings;
   /** Nodes that belong to the cluster; empty selects all. */
   nodeSelector: LabelSelector;
-  /** Where the data's class demands it, pods are placed only on nodes whose commitment has a TPM 2.0 quote (agreement 1.2); left out, no class does. */
+  /** Where the data's class demands it, pods are placed, and stay, only on nodes whose commitment has a TPM 2.0 quote (agreement 1.2); left out, no class does. */
   attestation?: AttestationDemand;
   /** Stake required of a node's operator for each node (agreement 4.1). */
   minimumStake: string;
@@ -99,7 +99,7 @@ export interface AttestationDemand {
   pcrs: PcrPolicy[];
   /** SHA-256 of the attestation keys (x and y of P-256) that are allowed; any key where the list is empty. */
   keys: string[];
-  /** How old a node's quote may be when a pod is placed there. */
+  /** How old a node's quote may be when a pod is placed there; of pods that run there, an older one is only reported. */
   maxAgeSeconds: number;
 }
 

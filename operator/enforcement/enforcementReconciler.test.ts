@@ -4,7 +4,7 @@ import { LABELS } from '../../api/labels.js';
 import { ChainError } from '../../chain/client/chainError.js';
 import { payloadShapes } from '../../chain/ledger/payloadShapes.js';
 import { KubeError } from '../../kube/kubeError.js';
-import { aCluster, aPolicySet, euOnly, NOON, someFacts } from '../../policy/testing/builders.js';
+import { aCluster, aNode, aPolicySet, euOnly, NOON, someFacts } from '../../policy/testing/builders.js';
 import { createMetrics } from '../runtime/metrics.js';
 import type { Pod } from '../../kube/kubeObject.js';
 import { journalTelling, type Tell } from '../testing/journalTelling.js';
@@ -52,6 +52,19 @@ it('and there is a receipt whatever an image is called', async () => {
   const tell = vi.fn(async (payload: object) => (payloadShapes['reconcile.report'](payload, 'payload'), { transactionId: 'r' }));
   const { pass } = stand('ü'.repeat(2_000), tell);
   expect(await pass()).toEqual({ receiptId: 'r' });
+});
+
+it('its node is read where only the EncCluster asks for it', async () => {
+  const { spec, ...cluster } = aCluster('eu-cluster');
+  const attestation = { classifications: ['Restricted' as const], pcrs: [], keys: [], maxAgeSeconds: 60 };
+  const { pass, record } = stand('app:1', taken, {
+    client: { policySet: () => aPolicySet({ clusters: [{ ...cluster, spec: { ...spec, attestation } }] }) },
+    regions: { of: async () => 'EU', record: async () => aNode('eu-1') },
+    api: { patch: async () => undefined },
+    cutOff: async () => undefined,
+  });
+  await pass();
+  expect(record).toHaveBeenCalledWith(expect.anything(), expect.objectContaining({ reason: 'ConnectionTerminated', note: expect.stringContaining('Restricted data runs on eu-1, a node without a TPM quote') as string }));
 });
 
 it('what is to be cut off is removed where no NetworkPolicy can be made, as for a quota', async () => {

@@ -5,7 +5,8 @@ import type { ReceiptReference } from '../../api/index.js';
 import type { ChainClient, FinalisedResult } from '../../chain/client/types.js';
 import { compilePolicySet } from '../../policy/compiledPolicySet.js';
 import { enforcingCluster } from '../../policy/enforcingCluster.js';
-import type { AdmissionFacts } from '../../policy/types.js';
+import { attestationDemand } from '../../policy/placement/attested.js';
+import type { AdmissionFacts, PolicySet } from '../../policy/types.js';
 import { guard } from '../../policy/violation.js';
 import type { Doable, Journal } from '../journal/journal.js';
 import type { DecisionBook } from '../ledger/decisionBook.js';
@@ -92,7 +93,7 @@ export class EnforcementReconciler implements Reconciler {
     if (!facts) return this.#uncertified(pod);
     this.#suspects.delete(uid);
     const region = await this.sources.regions.of(pod.spec.nodeName);
-    const node = compilePolicySet(client.policySet()).asksForNode(facts.data!) ? await this.sources.regions.record(pod.spec.nodeName) : undefined;
+    const node = asksForNode(client.policySet(), facts) ? await this.sources.regions.record(pod.spec.nodeName) : undefined;
     const changed = changedSince(facts.pod!, pod);
     const judgement = changed === undefined ? await this.#judge(pod, { facts, region, node, time: this.sources.now(), labels: ownLabels(pod) }) : stopped('ChangedAfterAdmission', `pod ${namespace}/${pod.metadata.name}: ${changed}`);
     return this.#act(pod, judgement, await this.#decide(pod, judgement, region));
@@ -286,6 +287,8 @@ export class EnforcementReconciler implements Reconciler {
     return { quiet };
   }
 }
+
+const asksForNode = (set: PolicySet, facts: AdmissionFacts): boolean => compilePolicySet(set).asksForNode(facts.data!) || attestationDemand(set, facts) !== undefined;
 
 function aboutPod({ metadata: { namespace, name, uid } }: Pod, { because }: Judgement): Pick<Doable, 'object' | 'reason'> {
   const reason = because ? `${[because.kind, because.name, because.rule].filter(Boolean).join('/')}: ${because.message}` : 'policy allows it again';

@@ -1,7 +1,7 @@
 // What policy calls for of a pod that runs: another node cures what is about the place, ending its flows cures the rest.
 import { describe, expect, it } from 'vitest';
 import type { AdmissionFacts, PolicySet } from '../../policy/types.js';
-import { aNode, anAgreement, anException, aPolicy, aPolicySet, aRule, aTrafficRule, euOnly, NOON, someFacts } from '../../policy/testing/builders.js';
+import { aCluster, aNode, anAgreement, anException, aPolicy, aPolicySet, aRule, aTrafficRule, euOnly, NOON, someFacts } from '../../policy/testing/builders.js';
 import { concernedBy } from './affected.js';
 import { judge } from './judge.js';
 
@@ -51,6 +51,30 @@ it.each<[string, object, string]>([
   const set = withPolicy({ rules: [{ ...euOnly.spec.rules[0]!, match: {}, ...rule }] });
   const node = aNode('eu-1', { operator: 'bb', labels: { disk: 'shared' } });
   expect(judge(set, { facts: facts(), region: 'EU', node, time: NOON }).remedy).toBe(remedy);
+});
+
+describe('where its cluster demands attestation', () => {
+  const { spec, ...cluster } = aCluster('eu-cluster');
+  const attestation = { classifications: ['Restricted' as const], pcrs: [{ index: 7, sha256: ['aa'] }], keys: ['cc'], maxAgeSeconds: 60 };
+  const set = policySet({ clusters: [{ ...cluster, spec: { ...spec, attestation } }] });
+  const good = { keyHash: 'cc', pcrs: { 7: 'aa' }, time: NOON };
+  const on = (attested: typeof good | undefined, running = facts()) => judge(set, { facts: running, region: 'EU', node: aNode('eu-1', attested && { attested }), time: NOON });
+
+  it.each<[string, typeof good | undefined, string, string | undefined]>([
+    ['a quote that is accepted', good, 'none', undefined],
+    ['no quote', undefined, 'migrate', 'without a TPM quote'],
+    ['another boot', { ...good, pcrs: { 7: 'bb' } }, 'migrate', 'with a value of PCR 7 that is not allowed'],
+    ['another key', { ...good, keyHash: 'dd' }, 'migrate', 'with an attestation key that is not allowed'],
+    ['a quote that is only too old', { ...good, time: NOON - 61_000 }, 'report', 'whose TPM quote is too old'],
+    ['another boot, long ago', { ...good, pcrs: { 7: 'bb' }, time: NOON - 61_000 }, 'migrate', 'with a value of PCR 7 that is not allowed'],
+  ])('on a node with %s', (_what, attested, remedy, says) => {
+    const judgement = on(attested);
+    expect([judgement.remedy, judgement.because?.message]).toEqual([remedy, says && `Restricted data runs on eu-1, a node ${says}`]);
+  });
+
+  it('data of another class may stay anywhere', () => {
+    expect(on(undefined, facts({ data: { classification: 'Internal' } })).remedy).toBe('none');
+  });
 });
 
 describe('labels that a pod was given later', () => {

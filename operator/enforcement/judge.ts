@@ -2,9 +2,10 @@
 import { isDeepStrictEqual } from 'node:util';
 import { isOfParty } from '../../policy/court/checkAgreements.js';
 import { evaluate, MAX_LISTED } from '../../policy/evaluate.js';
-import type { AdmissionFacts, NodeFacts, PolicySet, Verdict, Violation } from '../../policy/types.js';
+import type { AdmissionFacts, LedgerNode, NodeFacts, PolicySet, Verdict, Violation } from '../../policy/types.js';
 import { PLACES } from './networkPolicies.js';
 import { withLabels } from './podLabels.js';
+import { withAttestation } from './withAttestation.js';
 
 /** From nothing to the gravest: `report` shows it only, `migrate` places again, `cut` ends its connections, `stop` removes it. */
 export type Remedy = 'none' | 'report' | 'migrate' | 'cut' | 'stop';
@@ -23,8 +24,8 @@ export interface RunningPod {
   facts: AdmissionFacts;
   /** Of its node's commitment; undefined when the node has none any more. */
   region: string | undefined;
-  /** Its node, where a rule may ask for more of it than the region. */
-  node?: NodeFacts | undefined;
+  /** Its node, where a rule or the EncCluster may ask for more of it than the region. */
+  node?: (NodeFacts & Pick<LedgerNode, 'attested'>) | undefined;
   /** ms since the epoch */
   time: number;
   /** That it has now; as it was admitted when absent. */
@@ -88,7 +89,8 @@ function isMovable(set: PolicySet, facts: AdmissionFacts): boolean {
 function judgeAs(set: PolicySet, running: RunningPod): Judgement {
   const { facts, region, node, time } = running;
   const now = { ...facts, time };
-  const whole = evaluate(set, region === undefined ? now : pinned(now, region), { whole: true, ...(node ? { node } : {}) });
+  const ofRules = evaluate(set, region === undefined ? now : pinned(now, region), { whole: true, ...(node ? { node } : {}) });
+  const whole = node ? withAttestation(ofRules, set, now, node) : ofRules;
   const verdict = { ...whole, violations: whole.violations.slice(0, MAX_LISTED) };
   if (verdict.decision === 'allow') return { verdict, remedy: 'none' };
   const movable = isMovable(set, now);

@@ -22,7 +22,7 @@ export function attestationDemand({ clusters }: PolicySet, { cluster, data, time
 }
 
 /** Why the node's proof is not good enough; undefined when it is. */
-export function unattested({ attested }: LedgerNode, { pcrs, keys, maxAgeSeconds, now }: AttestationDemand): string | undefined {
+export function unattested({ attested }: Pick<LedgerNode, 'attested'>, { pcrs, keys, maxAgeSeconds, now }: AttestationDemand): string | undefined {
   if (!attested) return 'without a TPM quote';
   if (now - attested.time > 1_000 * maxAgeSeconds) return 'whose TPM quote is too old';
   if (keys.length > 0 && !keys.includes(attested.keyHash)) return 'with an attestation key that is not allowed';
