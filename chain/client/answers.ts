@@ -84,4 +84,4 @@ export const submissionAnswer: Shape<SubmissionAnswer> = open(
   ['acknowledgements', 'refusals'],
 );
 
-export const receiptsAnswer: Shape<{ receipts: unknown[] }> = open(object({ receipts: array(json, 0, 1_000) }), ['receipts']);
+export const receiptsAnswer: Shape<{ receipts: unknown[]; prunedBefore?: number }> = open(object({ receipts: array(json, 0, 1_000) }, { prunedBefore: integer() }), ['receipts', 'prunedBefore']);

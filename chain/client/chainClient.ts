@@ -166,9 +166,9 @@ class VerifyingChainClient implements ChainClient {
     return this.#receipts.receipt(receiptId);
   }
 
-  async receiptsFor(object: { kind: string; namespace?: string; name: string }, limit = 100): Promise<ReceiptBundle[]> {
+  async receiptsFor(object: { kind: string; namespace?: string; name: string }, limit = 100, onPruned?: (height: number) => void): Promise<ReceiptBundle[]> {
     this.#mustRun();
-    return this.#receipts.receiptsFor(object, limit);
+    return this.#receipts.receiptsFor(object, limit, onPruned);
   }
 
   async history(range: HistoryRange): Promise<ProvedHistory> {

@@ -47,7 +47,7 @@ describe('receipts', () => {
       most = Math.max(most, (underWay += 1));
       await new Promise(setImmediate);
       underWay -= 1;
-      return { answers: [[]], faults: [] };
+      return { answers: [{ found: [], prunedBefore: 0 }], faults: [] };
     };
     const reader = new ReceiptReader({ enough: 1, askAll } as unknown as Validators, {} as KnownSets, network.chain.genesis, DEFAULT_TIMING);
     expect(await Promise.all(Array.from({ length: 100 }, () => reader.receiptsFor(object, 1)))).toHaveLength(100);
@@ -71,6 +71,21 @@ describe('receipts', () => {
     await submitted(client);
     network.validators[0]!.tamper = (answer, where) => (where === '/v1/receipts' ? { receipts: [] } : answer);
     expect(await client.receiptsFor(object)).toHaveLength(1);
+  });
+
+  it('of an object are said to be incomplete where none of the validators has the older blocks', async () => {
+    const client = await network.startedClient();
+    await submitted(client);
+    const told = async (heights: (number | undefined)[], limit = 10) => {
+      for (const [index, validator] of network.validators.entries()) {
+        validator.fault = (where) => (where === '/v1/receipts' && index >= heights.length ? 'error' : undefined);
+        validator.tamper = (answer, where) => (where === '/v1/receipts' ? { ...(answer as object), prunedBefore: heights[index] } : answer);
+      }
+      const found: number[] = [];
+      await client.receiptsFor(object, limit, (height) => found.push(height));
+      return found;
+    };
+    expect([await told([9, 7]), await told([9, undefined]), await told([9, 7], 1)]).toEqual([[7], [], []]);
   });
 
   it.each([{ kind: 'Workload' }, { namespace: 'bank' }, { name: 'till' }])('of an object are not those of one with %j', async (other) => {

@@ -49,12 +49,15 @@ export class ReceiptReader {
   }
 
   /** What f+1 validators know between them (or all that were configured, where those are fewer), newest first: an honest one leaves nothing out. */
-  async receiptsFor(subject: ReceiptSubject, limit: number): Promise<ReceiptBundle[]> {
+  async receiptsFor(subject: ReceiptSubject, limit: number, onPruned?: (height: number) => void): Promise<ReceiptBundle[]> {
     const query = new URLSearchParams({ kind: subject.kind, namespace: subject.namespace ?? '', name: subject.name, limit: String(limit) });
     const question = {
       path: `/v1/receipts?${query.toString()}`,
       timeoutMs: this.timing.callMs,
-      read: (body: unknown) => receiptsAnswer(body, 'answer').receipts.map((receipt) => this.#about(subject, receipt)),
+      read: (body: unknown) => {
+        const { receipts, prunedBefore = 0 } = receiptsAnswer(body, 'answer');
+        return { found: receipts.map((receipt) => this.#about(subject, receipt)), prunedBefore };
+      },
     };
     const enough = this.validators.enough;
     const { answers, faults } = await this.#searches.through(() => this.validators.askAll(question, ({ length }) => length >= enough, GRACE_MS));
@@ -62,7 +65,9 @@ export class ReceiptReader {
       const { message, details } = this.validators.failure(question, faults);
       throw new ChainError('Unreachable', `${answers.length} validators answered, ${enough} are needed: ${message}`, details);
     }
-    const byId = new Map(answers.flat().map((found) => [found.verified.statement.predicate.receiptId, found]));
+    const byId = new Map(answers.flatMap(({ found }) => found).map((found) => [found.verified.statement.predicate.receiptId, found]));
+    const keptFrom = Math.min(...answers.map(({ prunedBefore }) => prunedBefore));
+    if (keptFrom > 0 && byId.size < limit) onPruned?.(keptFrom);
     const place = ({ verified }: Found) => [verified.height, verified.statement.predicate.index] as const;
     const newestFirst = (a: Found, b: Found) => place(b)[0] - place(a)[0] || place(b)[1] - place(a)[1];
     return [...byId.values()]

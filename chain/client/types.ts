@@ -65,6 +65,6 @@ export interface ChainClient {
   receipt(receiptId: string): Promise<ReceiptBundle>;
   /** All receipts of a scope (receipts/history.ts) in a range of final heights, oldest first, proved to be all. */
   history(range: HistoryRange): Promise<ProvedHistory>;
-  /** Receipts about one object, newest first. */
-  receiptsFor(object: { kind: string; namespace?: string; name: string }, limit?: number): Promise<ReceiptBundle[]>;
+  /** Receipts about one object, newest first. `onPruned` is told the height before which there may be more that the validators no longer have. */
+  receiptsFor(object: { kind: string; namespace?: string; name: string }, limit?: number, onPruned?: (height: number) => void): Promise<ReceiptBundle[]>;
 }

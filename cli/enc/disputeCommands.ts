@@ -15,7 +15,7 @@ import { CliError } from '../bpci/cliError.js';
 import { facts, oneLine, table, timeOf } from '../bpci/table.js';
 import { readJsonInput } from '../readInput.js';
 import { readGenesis } from './config.js';
-import { filedTexts } from './filedTexts.js';
+import { appealsOf, filedTexts } from './filedTexts.js';
 import { readObjectFile, unsignedIn, writeObjectFile } from './objectFile.js';
 import { chainOptions, outputOption, type CommonFlags, type Print } from './options.js';
 import { checked, fileOptions, signingKey, signingOptions, submit, tell, type FileFlags, type SigningFlags } from './signing.js';
@@ -31,8 +31,8 @@ export function addDisputeCommands(program: Command, print: Print): void {
       const cases = (await client.listState<CaseRecord>('case/')).map(({ value }) => value);
       if (id === undefined) return isJson ? JSON.stringify(cases, null, 2) : caseTable(cases);
       const found = startingWith('case', cases, id);
-      const texts = await filedTexts(client, found);
-      return isJson ? JSON.stringify({ ...found, evidence: found.evidence.map((one) => ({ ...one, text: texts.get(one.hash) })) }, null, 2) : caseText(found, texts);
+      const [texts, appeals] = [await filedTexts(client, found), await appealsOf(client, found)];
+      return isJson ? JSON.stringify({ ...found, evidence: found.evidence.map((one) => ({ ...one, text: texts.get(one.hash) })), appeals }, null, 2) : caseText(found, texts, appeals);
     }));
   });
 
@@ -143,7 +143,7 @@ export function caseTable(found: readonly CaseRecord[]): string {
   return table([['ID', 'CATEGORY', 'REMEDY', 'STATE', 'TIER', 'DECISION', 'UNTIL'], ...rows]);
 }
 
-export function caseText({ id, category, claimant, respondent, remedy, subject, amount, claim, state, tier, deadline, panel, evidence, held, decisions }: CaseRecord, texts: ReadonlyMap<string, string> = new Map()): string {
+export function caseText({ id, category, claimant, respondent, remedy, subject, amount, claim, state, tier, deadline, panel, evidence, held, decisions }: CaseRecord, texts: ReadonlyMap<string, string> = new Map(), appeals: readonly string[] = []): string {
   const head = facts([
     ['case', id],
     ['category', category],
@@ -157,5 +157,6 @@ export function caseText({ id, category, claimant, respondent, remedy, subject, 
   ]);
   const filed = evidence.map(({ type, by, shows, hash }) => `\n  ${type} by ${by === '' ? 'the ledger' : by.slice(0, 16)}: ${oneLine(texts.get(hash) ?? shows)}`).join('');
   const decided = decisions.map(({ tier: of, decision, award, reason, height }) => `\n  tier ${of}: ${decision}${award > 0 ? `, ${formatAmount(award)}` : ''} at height ${height}: ${oneLine(reason)}`).join('');
-  return `${head}\n\nevidence${filed || '\n  none'}\n\ndecisions${decided || '\n  none yet'}`;
+  const appealed = appeals.map((appeal) => `\n  ${oneLine(appeal)}`).join('');
+  return `${head}\n\nevidence${filed || '\n  none'}\n\ndecisions${decided || '\n  none yet'}${appealed && `\n\nappeals${appealed}`}`;
 }

@@ -6,8 +6,9 @@ import type { CaseRecord } from '../../chain/courtTypes.js';
 import { GovernedChain } from '../../chain/ledger/testing/governedChain.js';
 import { keyOf } from '../../chain/ledger/testing/testGenesis.js';
 import type { FinalisedBlock } from '../../chain/types.js';
+import type { ReceiptBundle, Statement } from '../../receipts/types.js';
 import { caseText } from './disputeCommands.js';
-import { filedTexts } from './filedTexts.js';
+import { appealsOf, filedTexts } from './filedTexts.js';
 
 it('whoever judges a case reads what was testified, be it sent or carried', async () => {
   const ledger = new GovernedChain();
@@ -23,4 +24,22 @@ it('whoever judges a case reads what was testified, be it sent or carried', asyn
   const record = ledger.record<CaseRecord>(`case/${caseId}`)!;
   const text = caseText(record, await filedTexts({ onBlock }, record));
   expect([...text.matchAll(/testimony by \w+: (.*)/g)].map(([, what]) => what)).toEqual(['it was late', 'it was not', 'it was']);
+});
+
+it('and the grounds of an appeal, but not those of one that was refused', async () => {
+  const ledger = new GovernedChain();
+  ledger.registerArbitrators();
+  const caseId = ledger.run('bank', 'case.open', caseOf({ ...sample('Dispute').spec, respondent: keyOf('processor').publicKey })).transactionId;
+  ledger.draw(caseId);
+  ledger.judge(caseId, [null, null, null]);
+  ledger.run('processor', 'case.appeal', { caseId, grounds: 'we won' });
+  ledger.run('bank', 'case.appeal', { caseId, grounds: 'it was late all the same' });
+  const about = ({ kind, name }: { kind: string; name: string }) => (text: string) => {
+    const { object } = (JSON.parse(text) as Statement).predicate;
+    return object?.kind === kind && object.name === name;
+  };
+  const bundle = (text: string) => ({ envelope: { payload: Buffer.from(text).toString('base64') } }) as ReceiptBundle;
+  const receiptsFor = async (object: { kind: string; name: string }) => ledger.blocks.flatMap(({ statements }) => statements).filter(about(object)).toReversed().map(bundle);
+  const record = ledger.case(caseId);
+  expect(caseText(record, new Map(), await appealsOf({ receiptsFor }, record))).toMatch(/\n\nappeals\n {2}case \w+ goes to tier 2 \(it was late all the same\).*$/);
 });

@@ -1,5 +1,6 @@
-// What was testified or disclosed in a case: its record has only the hashes, and the texts are in the transactions that filed them.
+// What was testified, disclosed or appealed in a case: its record has no such texts, which are in transactions and receipts.
 import { hashOfJson } from '../../chain/client/hashOfJson.js';
+import { predicateOf } from '../../chain/client/predicateOf.js';
 import type { ChainClient } from '../../chain/client/types.js';
 import type { CaseRecord, Evidence } from '../../chain/courtTypes.js';
 import type { SignedTransaction } from '../../chain/types.js';
@@ -35,4 +36,14 @@ export async function filedTexts(client: Pick<ChainClient, 'onBlock'>, { evidenc
     remark(`warning: not all of the evidence can be shown: ${error.message}`);
   }
   return new Map(texts);
+}
+
+/** As many as validators give at once. */
+const MOST_RECEIPTS = 1_000;
+
+/** What the receipts of its appeals say, with their grounds; oldest first. */
+export async function appealsOf(client: Pick<ChainClient, 'receiptsFor'>, { id, decisions }: CaseRecord): Promise<string[]> {
+  if (decisions.length === 0) return [];
+  const predicates = (await client.receiptsFor({ kind: 'Dispute', name: id }, MOST_RECEIPTS)).map(predicateOf);
+  return predicates.filter(({ outcome, code }) => outcome === 'applied' && code === 'Appealed').map(({ reason }) => reason).toReversed();
 }

@@ -4,6 +4,7 @@ import type { FinalisedBlock } from '../../chain/types.js';
 import type { ReceiptBundle, ReceiptPredicate, Statement, ValidatorSet } from '../../receipts/types.js';
 import { verifyReceipt, type VerifiedReceipt } from '../../receipts/verify/verifyReceipt.js';
 import { CliError } from '../bpci/cliError.js';
+import { remark } from '../runProgram.js';
 import type { ObjectName } from './objectKinds.js';
 import { readBlocks } from './readBlocks.js';
 import type { OpenChain } from './withChain.js';
@@ -19,9 +20,11 @@ export function mustVerify(bundle: ReceiptBundle, { chainId, validatorSet }: { c
   return { ...verified, bundle };
 }
 
+const warnOfPruned = (height: number) => remark(`warning: the validators have no blocks before ${height}, where there may be more receipts`);
+
 /** Newest first. */
 export async function receiptsAbout({ client, genesis }: OpenChain, object: ObjectName, limit: number): Promise<ReadReceipt[]> {
-  return (await client.receiptsFor(object, limit)).map((bundle) => mustVerify(bundle, genesis));
+  return (await client.receiptsFor(object, limit, warnOfPruned)).map((bundle) => mustVerify(bundle, genesis));
 }
 
 const LOOK_BACK = 200;

@@ -52,7 +52,7 @@ describe('kubectl enc receipts', () => {
     const { text, exitCode } = await receipts('--for', 'pod/cart-0', '--save', folder);
     expect(exitCode).toBe(0);
     expect(text).toMatch(/Pod shop\/cart-0 +refused +RegionForbidden/);
-    expect(receiptsFor).toHaveBeenLastCalledWith({ kind: 'Pod', namespace: 'shop', name: 'cart-0' }, 20);
+    expect(receiptsFor).toHaveBeenLastCalledWith({ kind: 'Pod', namespace: 'shop', name: 'cart-0' }, 20, expect.any(Function));
     const saved = readdirSync(folder);
     expect(saved.toSorted()).toEqual([0, 1].map((index) => `${testFacts(index).receiptId}.json`).toSorted());
     for (const file of saved) expect(verifyReceipt(JSON.parse(readFileSync(path.join(folder, file), 'utf8')) as (typeof bundles)[0], trust).ok).toBe(true);
