@@ -4,13 +4,13 @@ import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import type { BisoPolicySpec, TrafficRuleSpec } from '../api/index.js';
 import { boundsOf, costOfVerdicts } from './costOnFacts.js';
-import { aPolicy, aRule, aTrafficRule, someFacts } from './testing/builders.js';
+import { aNode, aPolicy, aRule, aTrafficRule, someFacts } from './testing/builders.js';
 
 const image = 'registry.bank.example/payments/app:1.4.2';
 const container = { name: 'app', image, capabilitiesDropped: ['ALL'], runAsNonRoot: true, seccompProfile: 'RuntimeDefault' };
 const pod = { images: [image, image], containers: [container, { ...container, name: 'proxy' }], labels: { app: 'payments' } };
 const facts = someFacts({ pod, data: { agreements: ['pay'] } });
-const costOf = (spec: BisoPolicySpec | TrafficRuleSpec, requests: (typeof facts)[]) => costOfVerdicts([spec], requests, boundsOf([], requests));
+const costOf = (spec: BisoPolicySpec | TrafficRuleSpec, requests: (typeof facts)[]) => costOfVerdicts([spec], requests, boundsOf([], requests, [aNode('eu-1')]));
 const asking = (expression: string) => aPolicy('p', { rules: [aRule({ requirement: { expression } })] }).spec;
 const cost = (expression: string, requests = [facts]) => costOf(asking(expression), requests);
 
@@ -35,7 +35,7 @@ describe('costOfVerdicts', () => {
     expect(cost(expression, [someFacts({ pod: { labels } })])).toBeGreaterThan(200);
   });
 
-  it('counts selectors, the flows of traffic rules, and nothing that is asked at placement', () => {
+  it('counts selectors, the flows of traffic rules, and the labels of nodes', () => {
     const values = Array.from({ length: 32 }, (_, index) => `value-${index}`);
     const selecting = aPolicy('p', { rules: [aRule({ match: { podSelector: { matchExpressions: [{ key: 'a', operator: 'In', values }] } } })] }).spec;
     expect(costOf(selecting, [facts])).toBeGreaterThan(5);
@@ -43,7 +43,11 @@ describe('costOfVerdicts', () => {
     const flowing = (destinationRegions: ('EU' | 'US' | 'Global')[]) => costOf(rule, [someFacts({ data: { destinationRegions } })]);
     expect(flowing([])).toBe(0);
     expect(flowing(['EU', 'Global'])).toBe(5 * flowing(['US']));
-    expect(cost('pod.images.all(i, node.labels.all(l, l != i))')).toBeLessThan(10);
+    const onNodeWith = (length: number) => {
+      const labels = Object.fromEntries(Array.from({ length }, (_, index) => [`key-${index}`, 'a']));
+      return costOfVerdicts([asking('pod.images.all(i, node.labels.all(l, l != i))')], [facts], boundsOf([], [facts], [aNode('eu-1', { labels })]));
+    };
+    expect(onNodeWith(200)).toBeGreaterThan(30 * onNodeWith(2));
   });
 
   it('counts a traffic rule whatever its loops call their items', () => {

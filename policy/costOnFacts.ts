@@ -4,7 +4,7 @@ import { agreementFacts } from './court/checkAgreements.js';
 import { compileExpression } from './expression.js';
 import { BOUNDS, contextOf, type Bound, type Bounds, type ExpressionUse } from './expressionVariables.js';
 import { expandRegion } from './regions.js';
-import type { AdmissionFacts, PolicySet } from './types.js';
+import type { AdmissionFacts, NodeFacts, PolicySet } from './types.js';
 
 interface Extent {
   length: number;
@@ -41,17 +41,19 @@ function grow(extent: Extent, value: unknown): void {
   }
 }
 
-/** As large as the largest of the requests in each part. */
-export function boundsOf(agreements: PolicySet['agreements'], requests: readonly AdmissionFacts[]): Bounds {
+/** As large as the largest of the requests, and of the nodes that they are judged on, in each part. Without `nodes`, these may be any. */
+export function boundsOf(agreements: PolicySet['agreements'], requests: readonly AdmissionFacts[], nodes?: readonly NodeFacts[]): Bounds {
   const byName = new Map(agreements.map((agreement) => [agreement.name, agreement]));
-  const { node, flow, ...recorded } = BOUNDS;
+  const { flow, ...recorded } = BOUNDS;
   const extents = Object.entries(recorded).map(([name, bound]) => [name, nothing(bound)] as const);
   for (const facts of requests) {
     const named = (facts.data?.agreements ?? []).flatMap((name) => byName.get(name) ?? []);
     const context = contextOf({ facts, node: null, agreements: named.map(agreementFacts), flow: null });
     for (const [name, extent] of extents) grow(extent, context[name]);
   }
-  return { ...Object.fromEntries(extents), node: node!, flow: flow! };
+  const bounds = Object.fromEntries(extents);
+  for (const node of nodes ?? []) grow(bounds.node!, node);
+  return { ...bounds, ...(nodes ? {} : { node: BOUNDS.node! }), flow: flow! };
 }
 
 /** Characters of a rule that take a step to match and to report. */
@@ -59,8 +61,7 @@ const TEXT_PER_STEP = 64;
 function stepsOf(rule: object, text: string | undefined, use: ExpressionUse, bounds: Bounds): number {
   const reading = Math.ceil(JSON.stringify(rule).length / TEXT_PER_STEP);
   const compiled = text === undefined ? undefined : compileExpression(text, use);
-  if (!compiled?.ok || (use === 'requirement' && compiled.expression.needsNode === 'node')) return reading;
-  return reading + compiled.expression.cost('whole', bounds).steps;
+  return reading + (compiled?.ok ? compiled.expression.cost('whole', bounds).steps : 0);
 }
 
 /** Pairs of regions that one pod's data can be between, at most: all of them, and each single one, from everywhere. */

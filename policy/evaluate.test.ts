@@ -185,3 +185,19 @@ describe('properties of verdicts', () => {
     }));
   });
 });
+
+describe('a pod that would itself run where its data may flow under obligations', () => {
+  const passed = { type: 'expire', parameters: { at: new Date(NOON).toISOString() } };
+  const approval = { type: 'second-approval', parameters: { approvers: 'dpo' } };
+  it.each<[string, object, string | undefined, number, Light]>([
+    ['a second approval', approval, 'US', 2, 'Red'],
+    ['an end that has come', passed, 'US', 2, 'Red'],
+    ['an end that is to come', { type: 'expire', parameters: { at: new Date(NOON + 1).toISOString() } }, 'US', 2, 'Yellow'],
+    ['a second approval, at home', approval, 'EU', 2, 'Yellow'],
+    ['a second approval of what it only sends', approval, undefined, 2, 'Yellow'],
+    ['a second approval, under version 1', approval, 'US', 1, 'Yellow'],
+  ])('%s', (_what, obligation, region, protocol, light) => {
+    const set = aPolicySet({ protocol, rules: [aTrafficRule('all', { light: 'Yellow', obligations: [obligation as never] })] });
+    expect(evaluate(set, someFacts({ data: { destinationRegions: ['US'] }, pod: { pinnedRegions: region === undefined ? null : [region] } })).light).toBe(light);
+  });
+});

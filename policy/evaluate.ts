@@ -25,6 +25,9 @@ function destinationsOf(facts: AdmissionFacts, data: DataFacts): string[] {
   return [...new Set([...data.destinationRegions, ...(facts.pod?.pinnedRegions ?? [])])].toSorted();
 }
 
+/** Of a pod, as it is judged on a node of that region. */
+export const pinnedTo = (region: string, facts: AdmissionFacts): AdmissionFacts => ({ ...facts, pod: { ...facts.pod!, pinnedRegions: [region] } });
+
 /** Verdicts travel in transactions: so many rules and violations are listed one by one, the rest are counted. */
 export const MAX_LISTED = 32;
 const counted = (outcome: RuleEvaluation['outcome'], count: number, what: string): RuleEvaluation[] =>

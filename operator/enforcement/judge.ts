@@ -1,7 +1,7 @@
 // What policy says of a pod that runs, where it runs, at this moment; and what that calls for (agreement 7.2; the plan: continuous evaluation). Pure.
 import { isDeepStrictEqual } from 'node:util';
 import { isOfParty } from '../../policy/court/checkAgreements.js';
-import { evaluate, MAX_LISTED } from '../../policy/evaluate.js';
+import { evaluate, MAX_LISTED, pinnedTo } from '../../policy/evaluate.js';
 import type { AdmissionFacts, LedgerNode, NodeFacts, PolicySet, Verdict, Violation } from '../../policy/types.js';
 import { PLACES } from './networkPolicies.js';
 import { withLabels } from './podLabels.js';
@@ -77,19 +77,17 @@ export function judge(set: PolicySet, running: RunningPod): Judgement {
   return graver(now.remedy, admitted.remedy) === now.remedy ? now : admitted;
 }
 
-const pinned = (facts: AdmissionFacts, region: string): AdmissionFacts => ({ ...facts, pod: { ...facts.pod!, pinnedRegions: [region] } });
-
 /** Whether another pod like it would be admitted, and allowed in some region. */
 function isMovable(set: PolicySet, facts: AdmissionFacts): boolean {
   const isAllowed = (asked: AdmissionFacts) => evaluate(set, asked).decision === 'allow';
-  return isAllowed(facts) && (facts.pod!.pinnedRegions ?? PLACES).some((region) => isAllowed(pinned(facts, region)));
+  return isAllowed(facts) && (facts.pod!.pinnedRegions ?? PLACES).some((region) => isAllowed(pinnedTo(region, facts)));
 }
 
 /** By all its violations, however many: enough that are only reported must not hide one that cuts it off. */
 function judgeAs(set: PolicySet, running: RunningPod): Judgement {
   const { facts, region, node, time } = running;
   const now = { ...facts, time };
-  const ofRules = evaluate(set, region === undefined ? now : pinned(now, region), { whole: true, ...(node ? { node } : {}) });
+  const ofRules = evaluate(set, region === undefined ? now : pinnedTo(region, now), { whole: true, ...(node ? { node } : {}) });
   const whole = node ? withAttestation(ofRules, set, now, node) : ofRules;
   const verdict = { ...whole, violations: whole.violations.slice(0, MAX_LISTED) };
   if (verdict.decision === 'allow') return { verdict, remedy: 'none' };

@@ -1,6 +1,6 @@
 // What the policies say of a pod on each node: asked once for a region and all pods that are alike, or for each node where a rule asks for more than its region.
 import { compilePolicySet } from '../compiledPolicySet.js';
-import { evaluate, type Circumstances } from '../evaluate.js';
+import { evaluate, pinnedTo, type Circumstances } from '../evaluate.js';
 import { isCurrent } from '../exceptions.js';
 import type { AdmissionFacts, AppliedException, LedgerNode, PolicySet, Verdict, Violation } from '../types.js';
 
@@ -32,7 +32,7 @@ function likeness({ operation, time, user, cluster, namespace, workload, data, p
 /** The verdict for a node is that of a pod pinned to its region, with the node known where a rule asks for it. */
 function verdictOn(set: PolicySet, facts: AdmissionFacts, { name, region, zone, labels, operator }: LedgerNode, each: boolean, more: Circumstances = {}): Verdict {
   const node = { name, region, zone, labels, ...(operator === undefined ? {} : { operator }) };
-  return evaluate(set, { ...facts, pod: { ...facts.pod!, pinnedRegions: [region] } }, each ? { ...more, node } : more);
+  return evaluate(set, pinnedTo(region, facts), each ? { ...more, node } : more);
 }
 
 function ask(set: PolicySet, facts: AdmissionFacts, node: LedgerNode, each: boolean): Answer {

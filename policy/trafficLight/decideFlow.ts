@@ -68,18 +68,21 @@ function byDefault({ data: { classification }, ends: { sourceClearance, destinat
 const obligationsOf = (name: string, spec: TrafficRuleSpec): FlowDecision['obligations'] =>
   (spec.light === 'Yellow' ? spec.obligations : []).map(({ type, parameters }) => ({ type, parameters: parameters ?? {}, rule: name }));
 
-/** A pod's flow is ended by its NetworkPolicy; one that is no pod's by the answer, since protocol version 2. */
-function passedEnd({ policies, facts }: Question, obligations: FlowDecision['obligations']): string | undefined {
-  if (facts.operation !== FLOW_OPERATION || protocolOf(policies.set) < 2) return undefined;
+/** What a pod sends is held back by its NetworkPolicy. Nothing but the answer ends a flow that is no pod's, or keeps the pod itself from going abroad; since protocol version 2. */
+function unkept({ policies, facts }: Question, { source, destination }: Pair, obligations: FlowDecision['obligations']): string | undefined {
+  if (protocolOf(policies.set) < 2) return undefined;
+  const runsAbroad = source !== destination && facts.pod?.pinnedRegions?.includes(destination) === true;
+  if (facts.operation !== FLOW_OPERATION && !runsAbroad) return undefined;
   const at = obligations.find(({ type }) => type === 'expire')?.parameters.at;
-  return at !== undefined && Date.parse(at) <= facts.time ? `permitted it until ${at}` : undefined;
+  if (at !== undefined && Date.parse(at) <= facts.time) return `permitted it until ${at}`;
+  return runsAbroad && obligations.some(({ type }) => type === 'second-approval') ? `asks for a second approval, which nobody gives for a pod to run in ${destination}` : undefined;
 }
 
-function decidedBy({ rule: { name, spec } }: CompiledTrafficRule, question: Question, { source, destination }: Pair, error: string | undefined): FlowFinding {
-  const { data } = question;
+function decidedBy({ rule: { name, spec } }: CompiledTrafficRule, question: Question, pair: Pair, error: string | undefined): FlowFinding {
+  const [{ data }, { source, destination }] = [question, pair];
   const failed = error !== undefined;
   const obligations = obligationsOf(name, spec);
-  const closed = failed ? `cannot be evaluated: ${error}` : passedEnd(question, obligations);
+  const closed = failed ? `cannot be evaluated: ${error}` : unkept(question, pair, obligations);
   const [light, reason] = closed === undefined ? [spec.light, `rule ${name}`] : ['Red' as const, `rule ${name} ${closed}`];
   const flow: FlowDecision = { sourceRegion: source, destinationRegion: destination, light, rule: name, reason, obligations: closed === undefined ? obligations : [] };
   if (light !== 'Red') return { flow, outcome: 'pass', violation: null };

@@ -5,7 +5,7 @@ import { stateKeys, type AccountRecord, type SupplyRecord } from '../../types.js
 import { move, poolOf } from '../accounts/money.js';
 import { METERS } from '../rewards/participants.js';
 import { slash } from '../slashing/slash.js';
-import { EconomyWorld, OWNERS, VALIDATORS } from '../testing/economyWorld.js';
+import { economyGenesis, EconomyWorld, OWNERS, VALIDATORS } from '../testing/economyWorld.js';
 import { BPI, keyOf } from '../testing/testGenesis.js';
 import { terminate } from './termination.js';
 import { terminationOf } from './terminationRecord.js';
@@ -19,10 +19,10 @@ beforeEach(() => {
 });
 
 /** Hours as the ledger measured them, one after the other. */
-function watch(hours: number, active: number, { blocks = 100, failedRounds = 0 } = {}): void {
+function watch(hours: number, active: number, { blocks = 100, failedRounds = 0, pauseMs = 0 } = {}): void {
   for (let i = 0; i < hours; i++) {
     const hour: HourRecord = { hour: world.block.timestamp - (world.block.timestamp % HOUR), slots: 60, lastSlot: 0, blocks, certified: blocks, failedRounds };
-    world.block = { ...world.block, timestamp: world.block.timestamp + HOUR };
+    world.block = { ...world.block, timestamp: world.block.timestamp + HOUR + pauseMs };
     watchCluster(world.state, world.block, hour, active);
   }
 }
@@ -43,6 +43,20 @@ describe('involuntary termination (11.1)', () => {
     hours();
     expect(cause()).toBe(expected);
   });
+});
+
+it.each([
+  ['insufficientNodes', 168, 2, 0],
+  ['consensusFailure', 24, 4, 200],
+])('a time without blocks does not count towards %s, since protocol version 2', (expected, hours, active, failedRounds) => {
+  const causeAfter = (protocol: number, more: number) => {
+    world = new EconomyWorld(economyGenesis({ protocol }));
+    watch(1, 3);
+    watch(1, active, { failedRounds, pauseMs: 8 * DAY });
+    watch(more, active, { failedRounds });
+    return cause();
+  };
+  expect([causeAfter(1, 1), causeAfter(2, hours - 2), causeAfter(2, hours - 1)]).toEqual([expected, undefined, expected]);
 });
 
 describe('voluntary termination (11.1: 30_day_notice)', () => {

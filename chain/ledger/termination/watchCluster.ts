@@ -1,11 +1,19 @@
 // Detects, hour by hour and from chain data alone, that a cluster cannot go on (agreement 11.1, involuntary termination).
 import type { ClusterWatch, HourRecord } from '../../economyTypes.js';
+import { sameJson } from '../firstDifference.js';
 import type { BlockContext } from '../operation.js';
-import { HOUR_MS } from '../rewards/participants.js';
+import { protocolAt } from '../protocol/protocol.js';
+import { HOUR_MS, hourOf } from '../rewards/participants.js';
 import type { Overlay } from '../state.js';
 import { terminate } from './termination.js';
 
 const KEY = 'termination/watch';
+
+/** By the hours without a block that followed the one that is settled: since protocol version 2 they count for nothing. */
+function postponed(watch: ClusterWatch, ms: number): ClusterWatch {
+  const later = (since: number | null) => (since === null ? null : since + ms);
+  return { ...watch, insufficientSince: later(watch.insufficientSince), failingSince: later(watch.failingSince) };
+}
 
 /** `active` = nodes and validators heard of in the hour. */
 export function watchCluster(state: Overlay, block: BlockContext, hour: HourRecord, active: number): void {
@@ -20,8 +28,8 @@ export function watchCluster(state: Overlay, block: BlockContext, hour: HourReco
     insufficientSince: everSufficient && active < parameters.minimumActiveNodes ? (before.insufficientSince ?? hour.hour) : null,
     failingSince: failing ? (before.failingSince ?? hour.hour) : null,
   };
-  if (before.insufficientSince !== watch.insufficientSince || before.failingSince !== watch.failingSince || before.everSufficient !== everSufficient)
-    state.write(KEY, watch);
+  const kept = protocolAt(state, block.height) >= 2 ? postponed(watch, Math.max(0, hourOf(timestamp) - hour.hour - HOUR_MS)) : watch;
+  if (!sameJson(before, kept)) state.write(KEY, kept);
   const end = Math.min(hour.hour + HOUR_MS, timestamp);
   if (watch.insufficientSince !== null && end - watch.insufficientSince >= parameters.insufficientNodesMs)
     terminate(

@@ -1,6 +1,6 @@
 // The verdict on a manifest: on its pod, and on each node that it could run on where nodes are given.
 import { REGIONS } from '../../../api/labels.js';
-import { evaluate } from '../../../policy/evaluate.js';
+import { evaluate, pinnedTo } from '../../../policy/evaluate.js';
 import type { NodeFacts, PolicySet, Verdict } from '../../../policy/types.js';
 import type { Asked } from './questionsOf.js';
 
@@ -14,7 +14,7 @@ function onNodes(set: PolicySet, { facts }: Asked, nodes: readonly NodeFacts[]):
   if (!pod) return undefined;
   const pinned = pod.pinnedRegions;
   const candidates = nodes.filter(({ region }) => pinned === null || pinned.includes(region));
-  const verdicts = candidates.map((node) => evaluate(set, { ...facts, pod: { ...pod, pinnedRegions: [node.region] } }, { node }));
+  const verdicts = candidates.map((node) => evaluate(set, pinnedTo(node.region, facts), { node }));
   return verdicts.find(({ decision }) => decision === 'allow') ?? verdicts[0];
 }
 
@@ -23,7 +23,7 @@ function placedNowhere(set: PolicySet, { facts }: Asked): string[] {
   const { pod } = facts;
   if (!pod) return [];
   const regions = pod.pinnedRegions ?? REGIONS.filter((region) => region !== 'Global');
-  const verdicts = regions.map((region) => evaluate(set, { ...facts, pod: { ...pod, pinnedRegions: [region] } }));
+  const verdicts = regions.map((region) => evaluate(set, pinnedTo(region, facts)));
   return verdicts.some(({ decision }) => decision === 'allow') ? [] : [`it would be let in, and then wait, for no region is allowed: ${verdicts[0]!.message}`];
 }
 

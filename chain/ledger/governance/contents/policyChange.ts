@@ -1,6 +1,6 @@
 // Policy changes by vote: each proposal carries the list of running workloads whose light it would change, computed by every validator (agreement 5.3, 7.2).
 import { boundsOf, costOfVerdicts } from '../../../../policy/costOnFacts.js';
-import { evaluate } from '../../../../policy/evaluate.js';
+import { evaluate, pinnedTo } from '../../../../policy/evaluate.js';
 import type { Bounds } from '../../../../policy/expressionVariables.js';
 import type { AdmissionFacts, PolicySet, Verdict } from '../../../../policy/types.js';
 import { stateKeys, type AdmissionRecord, type NodeRecord, type SchedulingDecision } from '../../../types.js';
@@ -33,14 +33,22 @@ function affected(state: Overlay, block: BlockContext, { changes }: Content): Af
   const before = block.policy.set;
   const after = changes.reduce(changedPolicies, before);
   const list: AffectedWorkloads['list'] = [];
-  const running = runningPods(state).map((decision) => ({ ...decision, facts: { ...state.read<AdmissionRecord>(stateKeys.admission(decision.pod.uid))!.facts, time: block.timestamp } }));
+  const isNew = protocolAt(state, block.height) >= 2;
+  const decisions = runningPods(state);
+  const nodes = new Map([...new Set(decisions.map(({ targetNode }) => targetNode))].map((name) => [name, state.read<NodeRecord>(stateKeys.node(name))]));
+  const running = decisions.map(({ pod, targetNode }) => {
+    const facts = { ...state.read<AdmissionRecord>(stateKeys.admission(pod.uid))!.facts, time: block.timestamp };
+    const node = nodes.get(targetNode);
+    // Version 1 did not see what rules say of its node, or of the flow to it.
+    return { pod, region: node?.region, ...(isNew && node ? { facts: pinnedTo(node.region, facts), there: { node } } : { facts, there: {} }) };
+  });
   const requests = running.map(({ facts }) => facts);
-  const bounds = protocolAt(state, block.height) >= 2 ? boundsOf(before.agreements, requests) : undefined;
+  const bounds = isNew ? boundsOf(before.agreements, requests, [...nodes.values()].filter((node) => node !== undefined)) : undefined;
   if (bounds) mustBeCheap(changes, requests, bounds);
   let changed = 0;
-  for (const { pod, targetNode, facts } of running) {
-    const region = state.read<NodeRecord>(stateKeys.node(targetNode))?.region;
-    const [from, to] = [lightOf(evaluate(before, facts, { bounds }), region), lightOf(evaluate(after, facts, { bounds }), region)];
+  for (const { pod, region, facts, there } of running) {
+    const lightUnder = (set: PolicySet) => lightOf(evaluate(set, facts, { bounds, ...there }), region);
+    const [from, to] = [lightUnder(before), lightUnder(after)];
     if (from === to) continue;
     changed += 1;
     if (list.length < MAX_LISTED) list.push({ pod, from, to });
