@@ -3,7 +3,7 @@ import { mkdirSync } from 'node:fs';
 import path from 'node:path';
 import { setImmediate as othersDone } from 'node:timers/promises';
 import { describe, expect, it, vi } from 'vitest';
-import { verifyEd25519 } from '../../crypto/ed25519.js';
+import { generateEd25519, verifyEd25519 } from '../../crypto/ed25519.js';
 import { fromHex } from '../../crypto/encoding.js';
 import { sha256Hex } from '../../crypto/hash.js';
 import { ChainState } from './chainState.js';
@@ -14,7 +14,7 @@ import { Mempool, MEMPOOL_LIMITS, type MempoolLimits } from './mempool.js';
 import { MempoolLog } from './storage/mempoolLog.js';
 import { faultyDisk } from './testing/faultyDisk.js';
 import { temporaryDirectory } from './testing/temporaryDirectory.js';
-import { testCertificate, testChain, testReport } from './testing/testChain.js';
+import { testCertificate, testChain, testReport, testTransaction } from './testing/testChain.js';
 
 const network = testChain(1);
 
@@ -46,6 +46,16 @@ describe('Intake', () => {
     clock.mockRestore();
     expect(turns).toBeGreaterThan(3);
     expect((await answer).refusals.map(({ transactionId }) => transactionId)).toEqual(junk.map((raw) => sha256Hex(raw)));
+    await stop();
+  });
+
+  it('knows an account that somebody opened for a stranger, but not that of a validator in the set', async () => {
+    const { chain, pool, intake, stop } = await start();
+    const [opened, member] = [generateEd25519(), network.keys[0]!.ed25519];
+    const executed = chain.build([opened, member].map(({ publicKey: account }) => testTransaction(network, 'stake.bond', { account, name: account.slice(0, 8), amount: 1 })), chain.header.timestamp + 1, 0);
+    await chain.commit(executed, testCertificate(network, 1, executed.digest));
+    await intake.restore([opened, member, network.operator].map((operator) => testReport({ ...network, operator }, 'a')));
+    expect([...pool.all()].map(({ isStranger }) => isStranger)).toEqual([true, false, false]);
     await stop();
   });
 

@@ -9,9 +9,10 @@ import { acknowledgementMessage, acknowledgementsMessage } from '../signedMessag
 import { isPatient, isUnhurried, podLetIn, podPlaced } from '../patience.js';
 import { checkTransaction } from '../ledger/checkTransaction.js';
 import { LedgerError } from '../ledger/ledgerError.js';
+import { recordAt } from '../ledger/state.js';
 import { idOfText, parseTransaction } from '../ledger/transaction.js';
 import type { ReadTransaction } from '../ledger/transactionReader.js';
-import type { Acknowledgement } from '../types.js';
+import { stateKeys, type AccountRecord, type Acknowledgement } from '../types.js';
 import type { Refusal } from './api/context.js';
 import type { ChainState } from './chainState.js';
 import type { Mempool, Waiting } from './mempool.js';
@@ -149,7 +150,7 @@ export class Intake {
       return refusal(read.id, fault);
     }
     const { sender } = read.transaction.body;
-    const full = this.pool.room(read.id, sender, Buffer.byteLength(read.raw));
+    const full = this.pool.room({ id: read.id, sender, bytes: Buffer.byteLength(read.raw), isStranger: this.#isStranger(sender) });
     if (full) {
       const message = full === 'Full' ? 'the mempool is full; try again when blocks have made room' : `account ${sender} has too many transactions waiting; try again in a moment`;
       return { transactionId: read.id, code: `Mempool${full}`, message };
@@ -171,7 +172,14 @@ export class Intake {
     const { type, payload, sender, validUntil } = body;
     const unhurried = isUnhurried(type);
     const [letsIn, places] = [podLetIn(type, payload), podPlaced(type, payload)];
-    return { id, raw, leaf: toHex(leaf), sender, validUntil, patient: unhurried || isPatient(type, payload), unhurried, letsIn, places, since: Date.now(), bytes: Buffer.byteLength(raw), own, durable };
+    return { id, raw, leaf: toHex(leaf), sender, isStranger: this.#isStranger(sender), validUntil, patient: unhurried || isPatient(type, payload), unhurried, letsIn, places, since: Date.now(), bytes: Buffer.byteLength(raw), own, durable };
+  }
+
+  /** Whoever bonds for a key opens an account for it, with the role `validator` alone. */
+  #isStranger(sender: string): boolean {
+    const { state, sets } = this.chain;
+    const roles = recordAt<AccountRecord>(state, stateKeys.account(sender))?.roles ?? [];
+    return roles.length === 1 && roles[0] === 'validator' && !sets.slice(-2).some(({ set }) => set.validators.some(({ ed25519PublicKey }) => ed25519PublicKey === sender));
   }
 
   /** Of distinct transactions, with one signature. */

@@ -70,6 +70,14 @@ describe('Mempool', () => {
     expect([add('a', 500), add('b', 500), add('c', 500), add('d', 1)]).toEqual([400, 400, 11, 1]);
   });
 
+  it('gives accounts that anybody can open one turn between them, and keeps room free of them', () => {
+    const pool = new Mempool({ transactions: 1_000, bytes: 1e6, perSender: 400 });
+    const outcomes = Array.from({ length: 300 }, (_, i) => pool.add({ ...entry(`stranger ${i}`, `${i % 150}`, 4_096), isStranger: true }));
+    expect(outcomes.filter((outcome) => outcome === 'added')).toHaveLength(Math.floor(800_000 / 4_096));
+    expect([0, 1].map((i) => pool.add(entry(`verdict ${i}`, 'webhook', 4_096)))).toEqual(['added', 'added']);
+    expect(pool.inTurns({ transactions: 5, bytes: 1e6 }).map(({ id }) => id)).toEqual(['stranger 0', 'verdict 0', 'stranger 1', 'verdict 1', 'stranger 2']);
+  });
+
   it('begins with another sender after a block', () => {
     const pool = new Mempool();
     for (const id of ['a1', 'a2', 'b1', 'b2']) pool.add(entry(id, id[0]));

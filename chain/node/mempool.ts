@@ -6,6 +6,8 @@ export interface Waiting {
   /** RFC 9162 leaf hash of `raw`, hex: how blocks on links name it. */
   leaf: string;
   sender: string;
+  /** Its sender is an account such as anybody can open, any number of them: all these have one turn between them, and none of the room that is kept free. */
+  isStranger?: boolean;
   validUntil: number;
   /** Nobody waits for it to be in a block (chain/patience.ts). */
   patient: boolean;
@@ -42,6 +44,22 @@ const TURN_BYTES = 4_096;
 interface Queue {
   waiting: Map<string, Waiting>;
   bytes: number;
+  isStranger: boolean;
+}
+
+/** Deficit round robin, by bytes. */
+function* turnsOf(all: readonly Iterator<Waiting, undefined>[]): Generator<Waiting, undefined> {
+  let lanes = all.map((waiting) => ({ waiting, taken: 0 }));
+  for (let turn = TURN_BYTES; lanes.length > 0; turn += TURN_BYTES) {
+    for (const lane of lanes) {
+      while (lane.taken < turn) {
+        const { value: entry } = lane.waiting.next();
+        lane.taken += entry?.bytes ?? Infinity;
+        if (entry) yield entry;
+      }
+    }
+    lanes = lanes.filter(({ taken }) => taken < Infinity);
+  }
 }
 
 export class Mempool {
@@ -76,10 +94,10 @@ export class Mempool {
   }
 
   /** Whether one more from this sender would be taken; 'known' when it waits already. */
-  room(id: string, sender: string, bytes: number): Exclude<AddOutcome, 'added'> | undefined {
+  room({ id, sender, bytes, isStranger = false }: Pick<Waiting, 'id' | 'sender' | 'bytes' | 'isStranger'>): Exclude<AddOutcome, 'added'> | undefined {
     if (this.#waiting.has(id)) return 'known';
     const queue = this.#queues.get(sender);
-    if (this.#isBeyond(1, bytes) || (this.#isBeyond(1 - KEPT_FREE, bytes) && queue && this.#isMuch(queue))) return 'Full';
+    if (this.#isBeyond(isStranger || (queue && this.#isMuch(queue)) ? 1 - KEPT_FREE : 1, bytes)) return 'Full';
     const share = this.limits.perSender / this.limits.transactions;
     return queue && (queue.waiting.size >= this.limits.perSender || queue.bytes + bytes > this.limits.bytes * share) ? 'SenderFull' : undefined;
   }
@@ -94,11 +112,11 @@ export class Mempool {
 
   /** `isPromised`: it was acknowledged when there was room for it, which others may have taken first since. */
   add(entry: Waiting, isPromised = false): AddOutcome {
-    const obstacle = this.room(entry.id, entry.sender, entry.bytes);
+    const obstacle = this.room(entry);
     if (obstacle === 'known' || (obstacle && !isPromised)) return obstacle;
     this.#waiting.set(entry.id, entry);
     this.#byLeaf.set(entry.leaf, entry);
-    const queue = this.#queues.get(entry.sender) ?? { waiting: new Map<string, Waiting>(), bytes: 0 };
+    const queue = this.#queues.get(entry.sender) ?? { waiting: new Map<string, Waiting>(), bytes: 0, isStranger: entry.isStranger === true };
     this.#queues.set(entry.sender, queue);
     queue.waiting.set(entry.id, entry);
     queue.bytes += entry.bytes;
@@ -137,19 +155,13 @@ export class Mempool {
   inTurns({ transactions, bytes }: { transactions: number; bytes: number }): Waiting[] {
     const chosen: Waiting[] = [];
     let left = bytes;
-    let queues = Array.from(this.#queues.values(), ({ waiting }) => ({ waiting: waiting.values(), taken: 0 }));
-    for (let turn = TURN_BYTES; queues.length > 0; turn += TURN_BYTES) {
-      for (const queue of queues) {
-        while (queue.taken < turn) {
-          const { value: entry } = queue.waiting.next();
-          queue.taken += entry?.bytes ?? Infinity;
-          if (!entry) break;
-          left -= entry.bytes;
-          if (chosen.length === transactions || left < 0) return chosen;
-          chosen.push(entry);
-        }
-      }
-      queues = queues.filter(({ taken }) => taken < Infinity);
+    const queues = [...this.#queues.values()];
+    const strangers = queues.filter(({ isStranger }) => isStranger);
+    const lanes = queues.filter((queue) => !queue.isStranger || queue === strangers[0]);
+    for (const entry of turnsOf(lanes.map(({ isStranger, waiting }) => (isStranger ? turnsOf(strangers.map((one) => one.waiting.values())) : waiting.values())))) {
+      left -= entry.bytes;
+      if (chosen.length === transactions || left < 0) break;
+      chosen.push(entry);
     }
     return chosen;
   }

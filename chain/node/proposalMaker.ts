@@ -59,7 +59,7 @@ export class ProposalMaker {
   /** In half of a round's time, for the others have to execute it too. */
   #build(chosen: readonly Waiting[]): ExecutedBlock {
     const { genesis, header } = this.chain;
-    const mayTake = shareTime(chosen.map(({ sender }) => sender), genesis.consensus.baseTimeoutMs / 2, () => performance.now());
+    const mayTake = shareTime(chosen.map(({ sender, isStranger }) => (isStranger ? '' : sender)), genesis.consensus.baseTimeoutMs / 2, () => performance.now());
     return this.chain.build(chosen.map(({ raw }) => raw), Math.max(Date.now(), header.timestamp + 1), this.self(), mayTake);
   }
 
