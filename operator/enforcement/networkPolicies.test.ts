@@ -28,6 +28,15 @@ function openTo(policy: NetworkPolicy): Record<string, number[] | 'all'> {
   );
 }
 
+it.each<[string, Partial<TrafficRuleSpec>[], string]>([
+  ['closes what a pod of any operation sends', [{ light: 'Red', operationTypes: ['Transfer'] }], 'Red'],
+  ['gives way to one of a higher priority about the pod’s own', [{ light: 'Red', operationTypes: ['Transfer'], priority: 1 }, { operationTypes: ['Process'], priority: 2 }], 'Green'],
+  ['opens nothing that is closed for the pod’s own', [{ operationTypes: ['Transfer'], priority: 2 }, { light: 'Red', priority: 1 }], 'Red'],
+])('a rule about transfers %s', (_what, rules, light) => {
+  const set = aPolicySet({ rules: rules.map((rule, index) => aTrafficRule(`r${index}`, rule)) });
+  expect(group(set, 'Internal').answers[0]!.flows.map((flow) => flow.light)).toEqual([light, light, light]);
+});
+
 describe('wantedPolicies', () => {
   it('lets pods ask for names where the cluster answers, as pods of another namespace and port on OpenShift', () => {
     const egress = (dns?: ClusterDns) => (wantedPolicies('payments', [group(policySet(), 'Restricted')], false, dns)[0]!.spec.egress as unknown[])[0];

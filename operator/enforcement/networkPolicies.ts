@@ -3,6 +3,7 @@ import { LABELS, REGIONS, RUNTIME_LABELS } from '../../api/labels.js';
 import { recipientFault } from '../../api/noticeRecipient.js';
 import { lightTowards } from '../../policy/evaluate.js';
 import { ENCRYPTION_LABEL } from '../../policy/question.js';
+import { alsoAs } from '../../policy/trafficLight/alsoAs.js';
 import { SEVERITY, strictestOf } from '../../policy/trafficLight/decideFlow.js';
 import { endOf } from '../../policy/trafficLight/endOf.js';
 import { minutesOf } from '../../policy/trafficLight/flowConditions.js';
@@ -85,9 +86,10 @@ const hasExpression = ({ rules }: PolicySet): boolean => rules.some(({ spec }) =
 
 /** An expression may read where the pod says that it sends data: the flow must be permitted by what it says, and if it said so of this one. */
 function decided(set: PolicySet, facts: AdmissionFacts, region: string): FlowDecision {
-  const found = lightTowards(set, facts, region);
+  const lightOf = (asked: AdmissionFacts) => strictestOf([lightTowards(set, asked, region), ...alsoAs('Transfer', set, asked, region)]);
+  const found = lightOf(facts);
   if (!hasExpression(set)) return found.flow;
-  const declared = lightTowards(set, { ...facts, data: { ...facts.data!, destinationRegions: [region] } }, region);
+  const declared = lightOf({ ...facts, data: { ...facts.data!, destinationRegions: [region] } });
   // It may take for granted that a flow has a destination, as at admission.
   return (found.outcome === 'error' ? declared : strictestOf([found, declared])).flow;
 }

@@ -43,6 +43,19 @@ it.each<[string, Record<string, string>, boolean]>([
   expect(facts?.guards.map(({ name }) => name)).toEqual(open ? [] : ['ObligationUnkept']);
 });
 
+const slowly = { light: 'Yellow' as const, destination: { regions: ['US' as const] }, obligations: [{ type: 'rate-limit' as const, parameters: {} }] };
+it.each<[string, Parameters<typeof aTrafficRule>[1], Parameters<typeof someFacts>[0], string, string[]]>([
+  ['a Red rule about its own operation', { light: 'Red', operationTypes: ['Analyze'] }, { data: { operationType: 'Analyze' } }, 'US', ['one']],
+  ['an obligation of its own operation', { ...slowly, operationTypes: ['Analyze'] }, { data: { operationType: 'Analyze' } }, 'US', ['ObligationUnkept']],
+  ['a Red rule about another operation', { light: 'Red', operationTypes: ['Analyze'] }, {}, 'US', []],
+  ['an obligation of the flow to its node, where the person is not', slowly, { pod: { pinnedRegions: ['US'] } }, 'EU', []],
+])('a connection to a pod under %s', async (_what, rule, given, region, guards) => {
+  const context = testContext(new ScriptedChain(policySet({ policies: [], rules: [aTrafficRule('open', { priority: 1 }), aTrafficRule('one', { ...rule, priority: 2 })] })));
+  context.client.records.set(stateKeys.admission('cart-uid'), { facts: someFacts(given), policyHeight: 5, verdictId: '', height: 1 });
+  const facts = await checkConnect(testRequest({ operation: 'CONNECT', subResource: 'exec', name: 'cart', object: null, groups: [`enc.metanode.io:region:${region}`] }), context);
+  expect(facts?.guards.map(({ name }) => name)).toEqual(guards);
+});
+
 const pii = { podSelector: { matchLabels: { pii: 'true' } } };
 const onPciNodes = aPolicy('pci', { rules: [aRule({ match: { nodeSelector: { matchLabels: { pci: 'true' } } }, requirement: { regions: ['EU'] } })] });
 it.each<[what: string, members: Parameters<typeof policySet>[0], refusal: string]>([

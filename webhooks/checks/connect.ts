@@ -4,8 +4,9 @@ import { recipientFault } from '../../api/noticeRecipient.js';
 import type { AdmissionRecord } from '../../chain/types.js';
 import { evaluate } from '../../policy/evaluate.js';
 import type { PodLike } from '../../policy/pod/podLike.js';
+import { alsoAs } from '../../policy/trafficLight/alsoAs.js';
 import { endOf } from '../../policy/trafficLight/endOf.js';
-import type { AdmissionFacts, NodeFacts, Obligation, PolicySet, Violation } from '../../policy/types.js';
+import type { AdmissionFacts, DataFacts, NodeFacts, Obligation, PolicySet, Violation } from '../../policy/types.js';
 import { guard } from '../../policy/violation.js';
 import type { AdmissionRequest } from '../admission/review.js';
 import { factsOf, type Check, type Hint } from './check.js';
@@ -46,21 +47,28 @@ const isKept = (obligation: Obligation, admitted: number, now: number): boolean 
 interface Running {
   /** When it was, ms since the epoch. */
   admitted: number;
+  operationType: DataFacts['operationType'];
   labels: Readonly<Record<string, string>>;
   node: NodeFacts | undefined;
 }
 
 const runningAs = ({ metadata }: PodLike, { facts }: AdmissionRecord, node: NodeFacts | undefined): Running =>
-  ({ admitted: facts.time, labels: metadata?.labels ?? facts.pod?.labels ?? {}, node });
+  ({ admitted: facts.time, operationType: facts.data!.operationType, labels: metadata?.labels ?? facts.pod?.labels ?? {}, node });
 
-/** What the recorded facts do not refuse by themselves. Rules about its node count, and both the labels that it was admitted with and those that it has. Its node's region is no destination of the connection. */
-function guardsOf(set: PolicySet, facts: AdmissionFacts, { admitted, labels, node }: Running): Violation[] {
+/** What the recorded facts do not refuse by themselves. Rules about its node and its own operation count, and both the labels that it was admitted with and those that it has. Its node's region is no destination of the connection. */
+function guardsOf(set: PolicySet, facts: AdmissionFacts, { admitted, operationType, labels, node }: Running): Violation[] {
   const recorded = evaluate(set, facts);
   if (recorded.decision === 'refuse') return [];
-  const there = [facts, { ...facts, pod: facts.pod && { ...facts.pod, labels } }].map((one) => evaluate(set, one, node ? { node } : {}));
+  const asked = [facts, { ...facts, pod: facts.pod && { ...facts.pod, labels } }];
+  const there = asked.map((one) => evaluate(set, one, node ? { node } : {}));
   const refused = there.find(({ decision }) => decision === 'refuse');
   if (refused) return refused.violations.filter(({ action }) => action !== 'audit');
-  const unkept = [recorded, ...there].map(({ obligations }) => obligations.filter((obligation) => !isKept(obligation, admitted, facts.time))).find((found) => found.length > 0) ?? [];
+  const regions: readonly string[] = facts.data!.destinationRegions;
+  const own = asked.flatMap((one) => regions.flatMap((region) => alsoAs(operationType, set, one, region)));
+  const red = own.find(({ violation }) => violation)?.violation;
+  if (red) return [red];
+  const flows = [...[recorded, ...there].flatMap((verdict) => verdict.flows), ...own.map(({ flow }) => flow)].filter(({ destinationRegion }) => regions.includes(destinationRegion));
+  const unkept = flows.map(({ obligations }) => obligations.filter((obligation) => !isKept(obligation, admitted, facts.time))).find((found) => found.length > 0) ?? [];
   return unkept.map(({ type, rule }) => guard('ObligationUnkept', `TrafficRule ${rule} lets the pod's data go there only under ${type}, which nothing enforces for a connection through the API server`, 'connect from a region to which the flow is Green'));
 }
 
