@@ -38,6 +38,9 @@ export const LABELS = {
   zone: 'topology.kubernetes.io/zone',
 } as const;
 
+/** On every namespace, kept there by Kubernetes: its name. */
+export const NAME_LABEL = 'kubernetes.io/metadata.name';
+
 /** On every committed node, kept there by the operator: where it stands as its commitment attests it, and until there is one, as PLACE_LABELS say. Pods pin a region by it on any cluster. */
 export const COMMITTED_LABELS = {
   region: `${GROUP}/region`,

@@ -66,6 +66,14 @@ describe('POST /v1/decisions', () => {
     expect(took.length).toBeGreaterThan(0);
   });
 
+  it.each(['source', 'destination'] as const)('selects the namespace of the %s by its name, whatever its labels say', async (end) => {
+    const named = (name: string) => ({ 'kubernetes.io/metadata.name': name });
+    policies = aPolicySet({ rules: [yellow, aTrafficRule('shut', { light: 'Red', [end]: { namespaceSelector: { matchLabels: named('shop') } } })] });
+    const light = async (namespace: object) => (await post({ ...flow, [end]: { ...flow[end], namespace } })).body.state;
+    const namespaces = [{ name: 'shop' }, { name: 'shop', labels: named('lab') }, { labels: named('shop') }, { name: 'lab', labels: named('shop') }];
+    expect(await Promise.all(namespaces.map(light))).toEqual(['Red', 'Red', 'Red', 'Yellow']);
+  });
+
   it('answers Red as a decision, with what it leads to', async () => {
     policies = aPolicySet();
     expect(await post(flow)).toMatchObject({ status: 200, body: { state: 'Red', allowed: false, enforcementAction: 'reject_workload', message: expect.stringContaining('no TrafficRule permits') as string } });

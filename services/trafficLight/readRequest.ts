@@ -1,5 +1,6 @@
 // Reads what a client asks: the flow as it knows it, with everything it left out filled in; the time and the id are this program's.
 import { randomUUID } from 'node:crypto';
+import { NAME_LABEL } from '../../api/labels.js';
 import { flowRequestShape } from '../../chain/client/flowShape.js';
 import { ENCRYPTION_LABEL } from '../../policy/question.js';
 import type { FlowRequest } from '../../policy/trafficLight/evaluateFlow.js';
@@ -17,9 +18,16 @@ const isObject = (value: unknown): value is Record<string, unknown> => typeof va
 /** Defaults for members that are absent; whatever is there is left for the shape to judge. */
 const filled = (value: unknown, defaults: Record<string, unknown>): unknown => (isObject(value) ? { ...defaults, ...value } : value);
 
+/** As in a cluster, its name is among its labels, whatever these say. */
+function namespaceOf(value: unknown): unknown {
+  const namespace = filled(value, { name: '', labels: {} });
+  if (!isObject(namespace) || namespace.name === '' || !isObject(namespace.labels)) return namespace;
+  return { ...namespace, labels: { ...namespace.labels, [NAME_LABEL]: namespace.name } };
+}
+
 function endOf(value: unknown): unknown {
   const end = filled(value, { classification: null, namespace: {}, labels: {} });
-  return isObject(end) ? { ...end, namespace: filled(end.namespace, { name: '', labels: {} }) } : end;
+  return isObject(end) ? { ...end, namespace: namespaceOf(end.namespace) } : end;
 }
 
 const sortedOnce = (value: unknown): unknown => (Array.isArray(value) && value.every((item) => typeof item === 'string') ? [...new Set(value)].toSorted() : value);

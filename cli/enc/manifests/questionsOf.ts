@@ -1,6 +1,6 @@
 // What the webhooks would ask about the pods that manifests make: pods, everything that has a pod template, and Workloads.
 import type { Workload, WorkloadSpec } from '../../../api/index.js';
-import { COMMITTED_LABELS, EXEMPT_NAMESPACES, GROUP, LABELS, SCHEDULER_NAME } from '../../../api/labels.js';
+import { COMMITTED_LABELS, EXEMPT_NAMESPACES, GROUP, LABELS, NAME_LABEL, SCHEDULER_NAME } from '../../../api/labels.js';
 import { enforcingCluster } from '../../../policy/enforcingCluster.js';
 import { asCreated } from '../../../policy/pod/asCreated.js';
 import { dataFactsFrom } from '../../../policy/pod/dataFacts.js';
@@ -39,7 +39,6 @@ export interface Surroundings {
   now: number;
 }
 
-const NAME_LABEL = 'kubernetes.io/metadata.name';
 /** Kinds with a pod template, and the controller of Kubernetes that creates their pods. */
 const MAKERS: Readonly<Record<string, string>> = { Deployment: 'replicaset', StatefulSet: 'statefulset', DaemonSet: 'daemon-set', ReplicaSet: 'replicaset', ReplicationController: 'replication', Job: 'job', CronJob: 'job' };
 /** Groups of other projects have a dot. */
