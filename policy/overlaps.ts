@@ -72,7 +72,7 @@ function keptApart(a: TrafficRuleSpec, b: TrafficRuleSpec): boolean {
   );
 }
 
-const selectsAll = (selector: LabelSelector | undefined) => Object.keys(selector?.matchLabels ?? {}).length + (selector?.matchExpressions ?? []).length === 0;
+export const selectsAll = (selector: LabelSelector | undefined) => Object.keys(selector?.matchLabels ?? {}).length + (selector?.matchExpressions ?? []).length === 0;
 /** It matches whatever it speaks of. */
 const isUnconditional = ({ source, destination, conditions }: TrafficRuleSpec) =>
   [source, destination].every((end) => selectsAll(end.podSelector) && selectsAll(end.namespaceSelector)) && Object.keys(conditions ?? {}).length === 0;

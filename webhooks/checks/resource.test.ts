@@ -242,6 +242,11 @@ describe('warnOfMeaning', () => {
     expect(warn('BisoPolicy', spec)).toEqual(expected.map((part) => expect.stringMatching(part) as string)),
   );
 
+  it('warns of an empty nodeSelector, which keeps a rule from being asked at admission', () => {
+    const selecting = (nodeSelector: object) => warn('BisoPolicy', { ...sovereigntySpec, rules: [{ ...rule, match: { nodeSelector } }] });
+    for (const empty of [{}, { matchLabels: {} }]) expect(selecting(empty)).toEqual([expect.stringMatching(/^spec\.rules\[0\]\.match\.nodeSelector is empty.* not at admission.*; leave it out$/)]);
+    expect(selecting({ matchLabels: { ssd: 'true' } })).toEqual([]);
+  });
   it('does not warn of the policy’s own earlier version', () =>
     expect(warn('BisoPolicy', withRequirement({ regions: ['US'] }), 'sovereignty')).toEqual([]));
   it('warns of an agreement that requires a policy which is not there', () => {

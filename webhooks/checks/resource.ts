@@ -15,6 +15,7 @@ import { hashOfJson } from '../../chain/client/hashOfJson.js';
 import { proposalSignatureErrors } from '../../chain/client/proposalObject.js';
 import { foreignRegions } from '../../policy/contradictions.js';
 import { requiredBy } from '../../policy/court/checkAgreements.js';
+import { emptyNodeSelectors } from '../../policy/emptyNodeSelectors.js';
 import { idleRules } from '../../policy/idleRules.js';
 import { missingApprovals } from '../../policy/missingApprovals.js';
 import { asCreated } from '../../policy/pod/asCreated.js';
@@ -190,7 +191,7 @@ export const warnOfMeaning: Warn = (request, { client }) => {
   }
   if (kind === 'BisoPolicy') {
     const applied = { ...named, spec: spec as BisoPolicy['spec'] };
-    return [...contradictingPolicies(client.policySet(), applied), ...permittingRules(client.policySet(), applied)];
+    return [...emptyNodeSelectors(applied.spec), ...contradictingPolicies(client.policySet(), applied), ...permittingRules(client.policySet(), applied)];
   }
   if (kind === 'Agreement') return [...unmetPolicies(client.policySet(), spec as Agreement['spec']), ...idleRules(spec as Agreement['spec'])];
   if (kind === 'PolicyException') return notYetTaken(client.policySet(), named.name, withDefaults('PolicyException', spec as PolicyException['spec']));
