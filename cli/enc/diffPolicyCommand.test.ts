@@ -1,7 +1,7 @@
 import path from 'node:path';
 import { beforeEach, expect, it, vi } from 'vitest';
 import { KubeError } from '../../kube/kubeError.js';
-import { aCluster, anAgreement, anException, aPolicy, aPolicySet, aRule, euOnly, NOON, someFacts } from '../../policy/testing/builders.js';
+import { aCluster, anAgreement, anException, aPolicy, aPolicySet, aRule, aTrafficRule, euOnly, NOON, someFacts } from '../../policy/testing/builders.js';
 import type { PolicySet } from '../../policy/types.js';
 import { CliError } from '../bpci/cliError.js';
 import { addDiffPolicyCommand } from './diffPolicyCommand.js';
@@ -65,6 +65,29 @@ const cutting = manifest('BisoPolicy', notInProd('terminate_connection'));
 it('judges by the labels that a namespace has now', async () => {
   expect(await diff(cutting)).toEqual({ exitCode: 1, text: '1 running pod would turn Red' });
   expect(world.warnings).toEqual([]);
+});
+
+const nightly = (given: Parameters<typeof aTrafficRule>[1] = {}) => aTrafficRule('night', { light: 'Red', conditions: { timeWindow: { from: '22:00', to: '06:00' } }, ...given });
+
+it('tells at noon what a rule would do at night, and from when', async () => {
+  expect(await diff(manifest('TrafficRule', nightly()))).toEqual({ exitCode: 1, text: '1 running pod would turn Red' });
+  expect((await diff(manifest('TrafficRule', nightly({ destination: { regions: ['US'] } })))).text).toMatch(/LOSES FLOWS TO +FROM\n.* US, outside +22:00 UTC\n/);
+});
+
+it('tells the gravest change of the day, and no time of one that holds at once', async () => {
+  const open = aTrafficRule('open', { priority: 900 });
+  const toUs = aTrafficRule('us', { destination: { regions: ['US'] }, light: 'Red' });
+  world.set = aPolicySet({ rules: [open, toUs, nightly()] });
+  expect(await diff(manifest('TrafficRule', open), '--remove')).toEqual({ exitCode: 1, text: '1 running pod would turn Red' });
+  world.set = aPolicySet({ rules: [nightly({ destination: { regions: ['APAC'] } })] });
+  expect((await diff(manifest('TrafficRule', toUs))).text).toMatch(/LOSES FLOWS TO\n.* US, outside\n/);
+});
+
+it('looks at the windows of the change first where there are too many, and says so', async () => {
+  const short = (minute: number) => aTrafficRule(`at-${minute}`, { conditions: { timeWindow: { from: `13:${minute}`, to: `14:${minute}` } } });
+  world.set = aPolicySet({ rules: Array.from({ length: 20 }, (_, index) => short(10 + index)) });
+  expect(await diff(manifest('TrafficRule', nightly()))).toMatchObject({ exitCode: 1 });
+  expect(world.warnings).toEqual([expect.stringContaining('at 42 times of day, of which 24 are looked at')]);
 });
 
 it('does not count a pod that was admitted and never made', async () => {

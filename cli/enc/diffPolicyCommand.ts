@@ -9,6 +9,7 @@ import { inputName } from '../readInput.js';
 import { remark } from '../runProgram.js';
 import { openCluster } from './clusterReader.js';
 import { kubeconfigFile, type ChainFlags } from './config.js';
+import { impactOverDay, laterMoments } from './impactOverDay.js';
 import { refusedChanges, unapproved, withApproved } from './manifests/asTaken.js';
 import { isPolicy, policiesOf } from './manifests/policiesOf.js';
 import { readManifests, type Manifest } from './manifests/readManifests.js';
@@ -36,11 +37,13 @@ export function addDiffPolicyCommand(program: Command, print: Print): void {
     const live = await readLive(file === undefined ? undefined : openCluster(file, flags.context), warn);
     const networks: Networks = new Map(live.encClusters?.map(network));
     const { impact, pods, refused } = await withChain(flags, async ({ client }) => {
-      const before = client.policySet();
+      const [before, now] = [client.policySet(), client.head().timestamp];
       const wanted = flags.remove ? without(before, manifests.filter(isPolicy)) : policiesOf(manifests, before);
       unapproved(wanted, before).forEach(warn);
       const running = await readRunning(client, live, warn);
-      const impact = policyImpact(before, withApproved(before, wanted), running, client.head().timestamp, { before: networks, after: flags.remove ? networks : changedBy(manifests, networks) });
+      const after = withApproved(before, wanted);
+      const enforcing = { before: networks, after: flags.remove ? networks : changedBy(manifests, networks) };
+      const impact = impactOverDay((time) => policyImpact(before, after, running, time, enforcing), now, laterMoments(before, after, now, warn));
       return { impact, pods: running.length, refused: refusedChanges(before, wanted) };
     });
     print(flags.output === 'json' ? JSON.stringify(impact, null, 2) : impactText(impact, pods));
@@ -92,5 +95,7 @@ export function impactText(impact: readonly Impact[], pods: number): string {
   if (impact.length === 0) return `no light changes, and no flow closes: ${pods} admitted ${pods === 1 ? 'pod' : 'pods'} asked`;
   const why = impact.flatMap(({ pod, after, message, audited }) => [...(after === 'Red' ? [message] : []), ...audited.map((text) => `audit: Pod ${pod}: ${text}`)]);
   const notes = [...why.map(oneLine), ...(impact.some(({ losesOutside }) => losesOutside) ? [OUTSIDE] : [])];
-  return [table([['POD', 'WORKLOAD', 'NODE', 'NOW', 'THEN', 'ACTION', 'LOSES FLOWS TO'], ...impact.map(rowOf)]), ...(notes.length > 0 ? ['', ...notes] : [])].join('\n');
+  const timed = (cell: string) => (impact.some(({ from }) => from) ? [cell] : []);
+  const rows = impact.map((one) => [...rowOf(one), ...timed(one.from ? `${one.from} UTC` : 'now')]);
+  return [table([['POD', 'WORKLOAD', 'NODE', 'NOW', 'THEN', 'ACTION', 'LOSES FLOWS TO', ...timed('FROM')], ...rows]), ...(notes.length > 0 ? ['', ...notes] : [])].join('\n');
 }

@@ -43,10 +43,14 @@ export interface Impact extends Change<Light> {
   audited: string[];
   /** Of the verdict afterwards. */
   message: string;
+  /** Time of day from which it is so, HH:MM in UTC; absent when it is so at once. */
+  from?: string;
 }
 
 export const turnsRed = ({ before, after }: Impact): boolean => after === 'Red' && before !== 'Red';
-export const getsGraver = ({ action }: Impact): boolean => Object.values(ACTIONS).indexOf(action.after) > Object.values(ACTIONS).indexOf(action.before);
+export const gravityOf = (action: Action): number => Object.values(ACTIONS).indexOf(action);
+export const getsGraver = ({ action }: Impact): boolean => gravityOf(action.after) > gravityOf(action.before);
+export const byPod = (a: Impact, b: Impact): number => (a.pod < b.pod ? -1 : 1);
 
 /** As it was admitted, in its namespace as that is now. */
 function factsOf({ admission: { facts }, namespaceLabels = facts.namespace.labels }: Running): AdmissionFacts {
@@ -120,5 +124,5 @@ export function policyImpact(before: PolicySet, after: PolicySet, all: readonly 
       };
     })
     .filter(changes)
-    .toSorted((a, b) => (a.pod < b.pod ? -1 : 1));
+    .toSorted(byPod);
 }
