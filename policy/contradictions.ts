@@ -81,6 +81,12 @@ export function disjointSelectors(a: LabelSelector | undefined, b: LabelSelector
   return [...one.byKey].some(([key, left]) => other.byKey.has(key) && excludeEachOther(left, other.byKey.get(key)!));
 }
 
+const NEGATED: Readonly<Record<string, string>> = { In: 'NotIn', NotIn: 'In', Exists: 'DoesNotExist', DoesNotExist: 'Exists' };
+
+/** All labels that satisfy the first satisfy the second. */
+export const selectsWithin = (narrow: LabelSelector | undefined, wide: LabelSelector = {}): boolean =>
+  requirementsOf(wide).every((one) => disjointSelectors(narrow, { matchExpressions: [{ ...one, operator: NEGATED[one.operator] }] } as LabelSelector));
+
 /** It matches by class, source region and operation type alone, so that what two such rules have in common can be told. */
 const isBroad = ({ match: { podSelector, namespaceSelector, nodeSelector, destinationRegions, regulations, agreements } }: BisoRule) =>
   [podSelector, namespaceSelector, nodeSelector, destinationRegions, regulations, agreements].every((part) => part === undefined);

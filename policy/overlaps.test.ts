@@ -52,12 +52,39 @@ describe('shadowingRules', () => {
   ])('says nothing when the other %s', (_name, other) => expect(shadowingRules(with_(red('other', other)), aTrafficRule('applied'))).toEqual([]));
 });
 
+describe('two Yellow rules for one flow', () => {
+  const tls = (ports: string) => ({ type: 'encrypt' as const, parameters: { ports } });
+  const expire = { type: 'expire' as const, parameters: { after: '1h' } };
+  const yellow = (name: string, obligations: PolicySet['rules'][number]['spec']['obligations'], priority = 100) => aTrafficRule(name, { light: 'Yellow', obligations, priority });
+  it('are told of when the name decides which obligations hold', () => {
+    const [a, b] = [yellow('a', [tls('443')]), yellow('b', [tls('5432'), expire])];
+    const says = expect.stringContaining('a (Yellow) decides by its name, without encrypt, expire of b; give one of them a higher priority') as string;
+    expect([...overlappingRules(with_(a), b), ...overlappingRules(with_(b), a)]).toEqual([says, says]);
+    expect(shadowingRules(with_(a), b)).toEqual([expect.stringMatching(/^is never asked: TrafficRule a /)]);
+  });
+  it('are not when no obligation is lost, or a priority says which', () => {
+    const [all, some] = [yellow('a', [expire, tls('443')]), yellow('b', [tls('443')])];
+    expect([...overlappingRules(with_(all), some), ...shadowingRules(with_(all), some), ...overlappingRules(with_(all), yellow('c', [tls('22')], 200))]).toEqual([]);
+  });
+});
+
 describe('openedByConditions', () => {
   const yellow = (more: Parameters<typeof aTrafficRule>[1] = {}) => aTrafficRule('safe', { source: { regions: ['EU'] }, light: 'Yellow', obligations: [{ type: 'encrypt', parameters: {} }], conditions: { healthy: true }, ...more });
   it('says what goes without obligations when a Yellow rule does not decide', () => {
     expect(openedByConditions(with_(), yellow())).toEqual([expect.stringContaining('otherwise Process of Public data EU → US is Green')]);
   });
+  const inNamespace = (...values: string[]) => ({ source: { namespaceSelector: { matchExpressions: [{ key: 'name', operator: 'In' as const, values }] } } });
+  const during = (from: string, to: string) => ({ conditions: { timeWindow: { from, to } } });
   it.each<[string, PolicySet, ReturnType<typeof yellow>]>([
+    ['has conditions of its own', with_(red('else', during('22:00', '06:00'))), yellow()],
+    ['leaves some hours', with_(red('else', during('22:00', '06:00'))), yellow(during('08:00', '22:00'))],
+    ['is about another namespace', with_(red('else', inNamespace('lab'))), yellow(inNamespace('shop'))],
+    ['is about some namespaces only', with_(red('else', inNamespace('lab'))), yellow()],
+  ])('says so too beside a rule that %s', (_name, set, applied) => expect(openedByConditions(set, applied)).toHaveLength(1));
+  it.each<[string, PolicySet, ReturnType<typeof yellow>]>([
+    ['has another for its namespace', with_(red('else', { priority: 1, ...inNamespace('lab', 'shop') })), yellow(inNamespace('shop'))],
+    ['has a Red one for the opposite', with_(red('else', { conditions: { healthy: false } })), yellow()],
+    ['has another for the rest of the day', with_(red('else', during('22:00', '06:00'))), yellow(during('06:00', '22:00'))],
     ['always decides', with_(), yellow({ conditions: {} })],
     ['has another below it', with_(red('else', { priority: 1 })), yellow()],
     ['is about data that stays where nothing permits it', with_(), yellow({ source: { regions: ['EU'], classifications: ['Restricted'] } })],
@@ -89,6 +116,16 @@ describe('contradictingPolicies', () => {
     ['other classes', { classifications: ['Public'] }],
     ['other regions', { sourceRegions: ['US'] }],
   ])('says nothing of policies about %s', (_name, match) => expect(contradictingPolicies(aPolicySet({ policies: [euOnly] }), us(match))).toEqual([]));
+  const shop = { namespaceSelector: { matchLabels: { name: 'shop' } } };
+  it.each<[string, object, object, number]>([
+    ['the same namespaces', shop, shop, 1],
+    ['all namespaces and one', {}, shop, 1],
+    ['other namespaces', shop, { namespaceSelector: { matchLabels: { name: 'lab' } } }, 0],
+    ['other regulations', { ...shop, regulations: ['GDPR'] }, { ...shop, regulations: ['CCPA'] }, 0],
+  ])('compares two rules of one policy about %s', (_name, one, other, count) => {
+    const both = aPolicy('p', { rules: [aRule({ name: 'a', match: one, requirement: { regions: ['EU'] } }), aRule({ name: 'b', match: other, requirement: { regions: ['US'] } })] });
+    expect(contradictingPolicies(aPolicySet({ policies: [both] }), both)).toEqual(Array(count).fill(expect.stringMatching(/^rule a demands EU and BisoPolicy p\/b demands US: /)));
+  });
   it('says nothing of policies about other pods', () => {
     const mine = us({ podSelector: { matchLabels: { app: 'a' } } });
     const theirs = aPolicy('eu', { rules: [aRule({ match: { podSelector: { matchLabels: { app: 'b' } } }, requirement: { regions: ['EU'] } })] });

@@ -1,8 +1,8 @@
 // Which other policies and rules speak of the same data as one that is applied: warned of, with an example, because precedence then decides.
-import type { BisoPolicySpec, LabelSelector, TrafficRuleSpec } from '../api/index.js';
+import type { BisoPolicySpec, BisoRule, LabelSelector, TrafficRuleSpec } from '../api/index.js';
 import { CLASSIFICATIONS, OPERATION_TYPES, REGIONS } from '../api/labels.js';
 import { comparePrecedence } from './compiledPolicySet.js';
-import { disjointSelectors } from './contradictions.js';
+import { disjointSelectors, selectsWithin } from './contradictions.js';
 import { anyRegion, coversRegion } from './regions.js';
 import type { Named, PolicySet } from './types.js';
 
@@ -77,11 +77,17 @@ export const selectsAll = (selector: LabelSelector | undefined) => Object.keys(s
 const isUnconditional = ({ source, destination, conditions }: TrafficRuleSpec) =>
   [source, destination].every((end) => selectsAll(end.podSelector) && selectsAll(end.namespaceSelector)) && Object.keys(conditions ?? {}).length === 0;
 
-/** Rules of another light that decide before this one on everything it speaks of: it is never asked. */
+const obligationText = ({ type, parameters = {} }: TrafficRuleSpec['obligations'][number]) => JSON.stringify([type, Object.entries(parameters).toSorted()]);
+/** Types of the second one's obligations that do not hold where the first decides, though both are Yellow. */
+const dropped = (first: TrafficRuleSpec, second: TrafficRuleSpec): string[] =>
+  first.light === 'Yellow' && second.light === 'Yellow' ? second.obligations.filter((one) => !first.obligations.map(obligationText).includes(obligationText(one))).map(({ type }) => type) : [];
+const overrules = (first: TrafficRuleSpec, second: TrafficRuleSpec) => first.light !== second.light || dropped(first, second).length > 0;
+
+/** Rules of another light, or without its obligations, that decide before this one on everything it speaks of: it is never asked. */
 export function shadowingRules({ rules }: PolicySet, applied: Named<TrafficRuleSpec>): string[] {
   const own = FLOWS.filter((request) => ruleSpeaksOf(applied.spec, request));
   return rules
-    .filter((other) => other.name !== applied.name && other.spec.light !== applied.spec.light && comparePrecedence(other, applied) < 0 && isUnconditional(other.spec) && own.every((request) => ruleSpeaksOf(other.spec, request)))
+    .filter((other) => other.name !== applied.name && overrules(other.spec, applied.spec) && comparePrecedence(other, applied) < 0 && isUnconditional(other.spec) && own.every((request) => ruleSpeaksOf(other.spec, request)))
     .map(({ name, spec }) => `is never asked: TrafficRule ${name} (${spec.light}) decides first on everything it speaks of, e.g. ${shown(own[0]!)}; raise its priority above ${spec.priority}, or narrow ${name}`)
     .slice(0, 1);
 }
@@ -91,28 +97,42 @@ const speaksOfAll = (wide: TrafficRuleSpec, narrow: TrafficRuleSpec) => FLOWS.ev
 const isFallback = (first: TrafficRuleSpec, second: TrafficRuleSpec) =>
   first.priority > second.priority && isUnconditional(second) && speaksOfAll(second, first) && !(isUnconditional(first) && speaksOfAll(first, second));
 
-/** Rules of another light for a common request: which of the two decides is said. */
+/** Rules of another light for a common request, or of other obligations and the same priority: which of the two decides is said. */
 export function overlappingRules({ rules }: PolicySet, applied: Named<TrafficRuleSpec>): string[] {
   return limited(
     rules
-      .filter(({ name, spec }) => name !== applied.name && spec.light !== applied.spec.light && !keptApart(applied.spec, spec))
+      .filter(({ name, spec }) => name !== applied.name && (spec.light !== applied.spec.light || spec.priority === applied.spec.priority) && !keptApart(applied.spec, spec))
       .flatMap((other) => {
-        const common = FLOWS.find((request) => ruleSpeaksOf(applied.spec, request) && ruleSpeaksOf(other.spec, request));
-        if (!common) return [];
         const [first, second] = comparePrecedence(applied, other) < 0 ? [applied, other] : [other, applied];
-        if (isFallback(first.spec, second.spec)) return [];
-        return [`overlaps TrafficRule ${other.name} (${other.spec.light}), e.g. ${shown(common)}: ${first.name} (${first.spec.light}) decides`];
+        const common = overrules(first.spec, second.spec) && FLOWS.find((request) => ruleSpeaksOf(applied.spec, request) && ruleSpeaksOf(other.spec, request));
+        if (!common || isFallback(first.spec, second.spec)) return [];
+        const lost = dropped(first.spec, second.spec);
+        const without = lost.length > 0 ? ` by its name, without ${lost.join(', ')} of ${second.name}; give one of them a higher priority, and all obligations that are to hold` : '';
+        return [`overlaps TrafficRule ${other.name} (${other.spec.light}), e.g. ${shown(common)}: ${first.name} (${first.spec.light}) decides${without}`];
       }),
   );
 }
 
+/** Its conditions hold whenever those of the Yellow rule do not. What was not measured fulfils only those of a Red one. */
+function holdsOtherwise({ light, conditions: there = {} }: TrafficRuleSpec, { conditions: here }: TrafficRuleSpec): boolean {
+  if (Object.keys(there).length === 0) return true;
+  if (Object.keys(there).length > 1 || Object.keys(here).length > 1) return false;
+  const [rest, otherRest] = [here, there].map(({ timeWindow }) => timeWindow && { from: timeWindow.to, to: timeWindow.from });
+  return disjointWindows(rest, otherRest) || (light === 'Red' && (opposite(here.encrypted, there.encrypted) || opposite(here.healthy, there.healthy)));
+}
+
+/** By its selectors and conditions it matches all that the Yellow rule leaves. */
+const catches = (other: TrafficRuleSpec, yellow: TrafficRuleSpec) =>
+  holdsOtherwise(other, yellow) && (['source', 'destination'] as const).every((end) => (['podSelector', 'namespaceSelector'] as const).every((kind) => selectsWithin(yellow[end][kind], other[end][kind])));
+
 /** A flow that a Yellow rule leaves to nobody while its conditions do not hold, or were not measured: it then goes without obligations. */
 export function openedByConditions({ rules }: PolicySet, applied: Named<TrafficRuleSpec>): string[] {
   if (applied.spec.light !== 'Yellow' || Object.keys(applied.spec.conditions ?? {}).length === 0) return [];
+  const catching = rules.filter((other) => other.name !== applied.name && catches(other.spec, applied.spec));
   const open = REQUESTS.find(
     (request) =>
       ['Public', 'Internal'].includes(request.classification) && request.source !== request.destination && ruleSpeaksOf(applied.spec, request) &&
-      !rules.some((other) => other.name !== applied.name && ruleSpeaksOf(other.spec, request)),
+      !catching.some((other) => ruleSpeaksOf(other.spec, request)),
   );
   return open ? [`decides only while its conditions hold: otherwise ${shown(open)} is Green, without obligations; add a Red rule of lower priority to close it then`] : [];
 }
@@ -125,14 +145,14 @@ export function invertedLimits({ spec: { light, conditions = {} } }: Named<Traff
 }
 
 /** No pod matches both rules. */
-const apart = (a: BisoPolicySpec['rules'][number], b: BisoPolicySpec['rules'][number]) =>
+const apart = (a: BisoRule, b: BisoRule) =>
   (['podSelector', 'namespaceSelector', 'nodeSelector'] as const).some((kind) => disjointSelectors(a.match?.[kind], b.match?.[kind]));
 
 /** Rules that say where data may be, and refuse what is elsewhere. */
 const demanding = ({ spec }: Named<BisoPolicySpec>) => (spec.violationAction === 'audit' ? [] : spec.rules.filter(({ requirement }) => !anyRegion(requirement.regions)));
 
 /** Whether a rule of the policy could speak of the request, as far as class, regions and operation tell. */
-const policySpeaksOf = ({ spec }: Named<BisoPolicySpec>, { match }: BisoPolicySpec['rules'][number], request: Request) =>
+const policySpeaksOf = ({ spec }: Named<BisoPolicySpec>, { match }: BisoRule, request: Request) =>
   allows(spec.classifications, request.classification) &&
   coversRegion(spec.regions, request.source) &&
   allows(match?.classifications, request.classification) &&
@@ -140,14 +160,21 @@ const policySpeaksOf = ({ spec }: Named<BisoPolicySpec>, { match }: BisoPolicySp
   coversRegion(match?.destinationRegions, request.destination) &&
   allows(match?.operationTypes, request.operation);
 
-/** Policies whose required regions have none in common with this one's for a common request: it would have no place to run. */
+/** By selectors, regulations and agreements, the second rule matches all that the first does. */
+const matchesWithin = ({ match: narrow = {} }: BisoRule, { match: wide = {} }: BisoRule) =>
+  (['podSelector', 'namespaceSelector', 'nodeSelector'] as const).every((kind) => selectsWithin(narrow[kind], wide[kind])) &&
+  (['regulations', 'agreements'] as const).every((kind) => !wide[kind]?.length || narrow[kind]?.every((one) => allows(wide[kind], one)));
+
+/** Rules whose required regions have none in common with this policy's for a common request: it would have no place to run. Of its own rules, those of which one lies within the other. */
 export function contradictingPolicies({ policies }: PolicySet, applied: Named<BisoPolicySpec>): string[] {
+  const own = demanding(applied);
+  const rivals = (other: Named<BisoPolicySpec>, mine: BisoRule) =>
+    other === applied ? own.slice(own.indexOf(mine) + 1).filter((later) => matchesWithin(mine, later) || matchesWithin(later, mine)) : demanding(other);
   return limited(
-    policies
-      .filter(({ name }) => name !== applied.name)
+    [applied, ...policies.filter(({ name }) => name !== applied.name)]
       .flatMap((other) =>
-        demanding(applied).flatMap((mine) =>
-          demanding(other).flatMap((theirs) => {
+        own.flatMap((mine) =>
+          rivals(other, mine).flatMap((theirs) => {
             const [here, there] = [mine.requirement.regions!, theirs.requirement.regions!];
             if (PLACES.some((region) => coversRegion(here, region) && coversRegion(there, region)) || apart(mine, theirs)) return [];
             const common = REQUESTS.find((request) => policySpeaksOf(applied, mine, request) && policySpeaksOf(other, theirs, request));

@@ -222,7 +222,7 @@ describe('warnOfMeaning', () => {
     ],
     ['a Red rule of lower priority', { ...plain, light: 'Red', priority: 1 }, [/is never asked/, /eu-to-us \(Yellow\) decides/]],
     ['the same light', yellow, []],
-    ['a notice to an address that takes none', { ...yellow, obligations: [{ type: 'notify', parameters: { to: 'dpo@bank.example' } }] }, [/^spec\.obligations\[0\]\.parameters\.to: "dpo@bank\.example" is no URL; name a URL .* nobody is told, and the flow is closed$/]],
+    ['a notice to an address that takes none', { ...yellow, priority: 900, obligations: [{ type: 'notify', parameters: { to: 'dpo@bank.example' } }] }, [/^spec\.obligations\[0\]\.parameters\.to: "dpo@bank\.example" is no URL; name a URL .* nobody is told, and the flow is closed$/]],
     ['another class', { ...plain, light: 'Red', source: { regions: ['EU'], classifications: ['Public'] } }, []],
     ['another region', { ...plain, light: 'Red', destination: { regions: ['APAC'] } }, []],
   ])('TrafficRule: %s', (_name, spec, expected) =>
