@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { missingApprovals } from './missingApprovals.js';
-import { aCluster, aPolicySet, aTrafficRule, anException, euOnly } from './testing/builders.js';
+import { missingApprovals, whyNotTaken } from './missingApprovals.js';
+import { aCluster, aPolicySet, aTrafficRule, anException, euOnly, NOON } from './testing/builders.js';
 import type { PolicyExceptionSpec } from '../api/index.js';
 
 const approval = { approvers: [{ name: 'dpo', publicKey: 'aa' }, { name: 'ciso', publicKey: 'bb' }], required: 2 };
@@ -29,4 +29,9 @@ describe('missingApprovals', () => {
     expect(lacks).toHaveLength(says.length);
     says.forEach((said, index) => expect(lacks[index]).toMatch(said));
   });
+});
+
+it('tells of a break-glass that lasts longer than its cluster allows', () => {
+  const lasting = (minutes: number) => whyNotTaken(set, anException('e', { ...glass('eu-cluster'), expiresAt: new Date(NOON + minutes * 60_000).toISOString() }, ['aa', 'bb']), NOON);
+  expect([lasting(240), lasting(241)]).toEqual([[], [expect.stringContaining('more than 240 minutes ahead')]]);
 });

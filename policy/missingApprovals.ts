@@ -1,6 +1,7 @@
 // Whose signatures a PolicyException still lacks before the ledger takes it, for a person who applies it.
 import type { ExceptionApproval, PolicyExceptionSpec } from '../api/index.js';
 import { approversOf } from './exceptions.js';
+import { timeFault } from './exceptionTime.js';
 import type { PolicySet } from './types.js';
 
 function missing(spec: PolicyExceptionSpec, of: string, approval: ExceptionApproval | undefined, without: string, so: string): string | undefined {
@@ -27,4 +28,11 @@ export function missingApprovals(set: PolicySet, spec: PolicyExceptionSpec, so =
     if (unknown !== undefined) return [`${kind} ${name} has no rule ${unknown}; its rules are ${known.join(', ')}; ${so}`];
     return missing(spec, `${kind} ${name}`, found.spec.exceptionApproval, 'allows no exceptions, for it has no spec.exceptionApproval', so) ?? [];
   });
+}
+
+/** The same, after what is wrong with its end if it is applied at `time`. */
+export function whyNotTaken(set: PolicySet, { name, spec }: { name: string; spec: PolicyExceptionSpec }, time: number): string[] {
+  const cluster = set.clusters.find((one) => one.name === spec.breakGlass?.cluster);
+  const fault = timeFault(name, spec, time, cluster?.spec.breakGlass?.maxMinutes);
+  return [...(fault ? [`${fault.message}. As it is, the validators will not take it`] : []), ...missingApprovals(set, spec)];
 }

@@ -39,9 +39,9 @@ export function addDiffPolicyCommand(program: Command, print: Print): void {
     const { impact, pods, refused } = await withChain(flags, async ({ client }) => {
       const [before, now] = [client.policySet(), client.head().timestamp];
       const wanted = flags.remove ? without(before, manifests.filter(isPolicy)) : policiesOf(manifests, before);
-      unapproved(wanted, before).forEach(warn);
+      unapproved(before, wanted, now).forEach(warn);
       const running = await readRunning(client, live, warn);
-      const after = withApproved(before, wanted);
+      const after = withApproved(before, wanted, now);
       const enforcing = { before: networks, after: flags.remove ? networks : changedBy(manifests, networks) };
       const impact = impactOverDay((time) => policyImpact(before, after, running, time, enforcing), now, laterMoments(before, after, now, warn));
       return { impact, pods: running.length, refused: refusedChanges(before, wanted) };

@@ -1,5 +1,5 @@
 import path from 'node:path';
-import { expect, describe, it } from 'vitest';
+import { expect, describe, it, vi } from 'vitest';
 import { parse, stringify } from 'yaml';
 import type { PolicyException } from '../../api/index.js';
 import { sample } from '../../api/testing/samples.js';
@@ -9,6 +9,9 @@ import { generateEd25519 } from '../../crypto/ed25519.js';
 import { addExceptionCommand } from './exceptionCommand.js';
 import { runEnc } from './testing/runEnc.js';
 import { temporaryFolder } from './testing/temporaryFolder.js';
+
+const warnings: string[] = [];
+vi.mock('../runProgram.js', () => ({ remark: (text: string) => warnings.push(text) }));
 
 const sign = (...flags: string[]) => runEnc(addExceptionCommand, ['exception', 'sign', ...flags]);
 function prepared() {
@@ -44,6 +47,14 @@ describe('kubectl enc exception sign', () => {
       expect(spec.reason).toBe(reason);
       expect(exceptionSignatureErrors(metadata.name, spec)).toEqual([]);
     }
+  });
+
+  it.each([[-1, ['is past']], [30, []], [400, ['more than 366 days ahead']]])('warns if the validators would not take an end in %i days', async (days, says) => {
+    const exception = sample('PolicyException');
+    const folder = temporaryFolder({ 'a.yaml': stringify({ ...exception, spec: { ...exception.spec, expiresAt: new Date(Date.now() + days * 86_400_000).toISOString() } }) });
+    warnings.length = 0;
+    expect(await sign(path.join(folder, 'a.yaml'), '--key', prepared().at('dpo'))).toMatchObject({ exitCode: 0 });
+    expect(warnings).toEqual(says.map((part) => expect.stringContaining(part) as string));
   });
 
   it.each([

@@ -2,7 +2,10 @@
 import type { Command } from 'commander';
 import { exceptionHash, signException } from '../../chain/client/exceptionSignatures.js';
 import { loadKeyFile } from '../../chain/client/keyFile.js';
+import { timeFault } from '../../policy/exceptionTime.js';
 import { CliError } from '../bpci/cliError.js';
+import { oneLine } from '../bpci/table.js';
+import { remark } from '../runProgram.js';
 import { readObjectFile, writeObjectFile } from './objectFile.js';
 import type { Print } from './options.js';
 
@@ -25,6 +28,8 @@ function sign(file: string, { key, output }: { key: string; output?: string }, p
   if (typeof name !== 'string') throw new CliError(`${file}: metadata.name is missing; the signature is under the name too`);
   const pair = loadKeyFile(key);
   const spec = signException(name, exception.spec, pair);
+  const fault = timeFault(name, spec, Date.now());
+  if (fault) remark(`warning: ${oneLine(fault.message)}`);
   document.setIn(['spec', 'approvals'], document.createNode(spec.approvals));
   return writeObjectFile(source, output, { print, line: `${pair.publicKey} signed PolicyException ${name}, hash ${exceptionHash(name, spec)}, until ${spec.expiresAt}\nwritten to ${output}` });
 }

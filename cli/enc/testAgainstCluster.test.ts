@@ -1,6 +1,8 @@
 // kubectl enc test without --policies: by the policies of the chain, in the namespaces that the cluster has.
 import path from 'node:path';
 import { beforeEach, expect, it, vi } from 'vitest';
+import { signException } from '../../chain/client/exceptionSignatures.js';
+import { generateEd25519 } from '../../crypto/ed25519.js';
 import { anAgreement, anException, aNode, aPolicy, aPolicySet, aRule, euOnly } from '../../policy/testing/builders.js';
 import { runEnc } from './testing/runEnc.js';
 import { temporaryFolder } from './testing/temporaryFolder.js';
@@ -49,6 +51,14 @@ it('judges by the exception in force where its edit lacks approvals', async () =
   const policy = requiring('false');
   set = aPolicySet({ policies: [{ ...policy, spec: { ...policy.spec, exceptionApproval: { required: 1, approvers: [{ name: 'dpo', publicKey: 'aa' }] } } }], exceptions: [exception] });
   expect(await test(publicIn('EU') + manifest('PolicyException', 'pass', { ...exception.spec, approvals: [] }))).toEqual({ exitCode: 0, text: expect.stringMatching(/the version in force stays$/) as string });
+});
+
+it.each([[30, 0], [400, 1]])('counts an exception that ends in %i days only if the validators would take it', async (days, exitCode) => {
+  const pair = generateEd25519();
+  const { spec } = anException('pass', { targets: [{ kind: 'BisoPolicy', name: 'p', rules: ['rule'] }], scope: { namespaces: ['shop'] }, expiresAt: new Date(Date.now() + days * 86_400_000).toISOString() }, []);
+  const policy = manifest('BisoPolicy', 'p', { ...requiring('false').spec, exceptionApproval: { required: 1, approvers: [{ name: 'dpo', publicKey: pair.publicKey }] } });
+  const folder = temporaryFolder({ 'pod.yaml': publicIn('EU'), 'policy.json': policy, 'exception.json': manifest('PolicyException', 'pass', signException('pass', spec, pair)) });
+  for (const flags of [[], ['--policies', folder]]) expect(await runEnc(addTestCommand, ['test', folder, ...flags])).toMatchObject({ exitCode });
 });
 
 it.each([

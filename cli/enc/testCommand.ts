@@ -41,16 +41,20 @@ export function addTestCommand(program: Command, print: Print): void {
     const manifests = readManifests('FILE', files);
     const chain = flags.policies ? undefined : await inForce(flags);
     const wanted = policiesOf([...(flags.policies ? readPolicies(flags.policies) : []), ...manifests], chain?.set);
-    const set = chain ? withApproved(chain.set, withPinned(chain.set, wanted)) : wanted;
+    const applied = appliedAt(flags);
+    const set = chain ? withApproved(chain.set, withPinned(chain.set, wanted), applied) : withApproved(undefined, wanted, applied);
     const judged = judgeAll(manifests, set, flags, chain ? await surroundingsOf(manifests, flags) : without(flags), chain?.nodes);
     if (judged.length > 0) print(report(judged, flags.output));
     const asked = judged.filter(({ skipped }) => !skipped).length;
     if (asked === 0) throw new CliError(`${files.map(inputName).join(', ')}: no pod, nothing with a pod template and no Workload of an enforced namespace is in there`);
-    if (flags.output === 'table') for (const line of unapproved({ ...wanted, policies: set.policies }, chain?.set)) print(line);
+    if (flags.output === 'table') for (const line of unapproved(chain?.set, { ...wanted, policies: set.policies }, applied)) print(line);
     const against = [...refusedOf(judged, asked), ...(chain ? refusedChanges(chain.set, wanted) : [])];
     if (against.length > 0) throw new CliError(against.join('; '), 1);
   });
 }
+
+/** The files are applied now, also where a later time is asked about. */
+const appliedAt = ({ at = Infinity }: Flags) => Math.min(at, Date.now());
 
 function refusedOf(judged: readonly Judged[], asked: number): string[] {
   const refused = judged.filter(({ verdict }) => verdict.decision === 'refuse').length;

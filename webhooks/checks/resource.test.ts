@@ -266,6 +266,8 @@ describe('warnOfMeaning', () => {
     expect(warnings('legacy')).toContain(`holds until ${spec.expiresAt} all the same; to end it now: kubectl delete policyexception legacy`);
     expect(warnings('new')).not.toContain('holds until');
   });
+  it('warns of an exception that ends too late', () =>
+    expect(warn('PolicyException', { ...sample('PolicyException').spec, expiresAt: '2999-01-01T00:00:00Z' })).toContainEqual(expect.stringMatching(/^spec\.expiresAt .* more than 366 days ahead.* will not take it$/)));
   it('warns of an agreement whose enforcementRules nothing carries out', () => {
     const withRules = (...enforcementRules: object[]) => warn('Agreement', agreement({ enforcementRules }));
     expect(withRules({ violation: 'agreement_expired', action: 'notify' }, { violation: 'agreement_not_in_force', action: 'terminate' })).toEqual([]);

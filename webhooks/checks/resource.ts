@@ -17,7 +17,7 @@ import { foreignRegions } from '../../policy/contradictions.js';
 import { requiredBy } from '../../policy/court/checkAgreements.js';
 import { emptyNodeSelectors } from '../../policy/emptyNodeSelectors.js';
 import { idleRules } from '../../policy/idleRules.js';
-import { missingApprovals } from '../../policy/missingApprovals.js';
+import { whyNotTaken } from '../../policy/missingApprovals.js';
 import { asCreated } from '../../policy/pod/asCreated.js';
 import { creationGuards } from '../../policy/pod/podGuards.js';
 import type { PodLike } from '../../policy/pod/podLike.js';
@@ -181,7 +181,7 @@ export const checkStatus: Check = async (request, context) => {
 };
 
 /** What works otherwise than its author may think: overlaps, contradictions, exceptions that nobody has approved yet, policies that there are not. */
-export const warnOfMeaning: Warn = (request, { client }) => {
+export const warnOfMeaning: Warn = (request, { client, now }) => {
   const { kind, metadata, spec } = request.object as unknown as Resource;
   const named = { name: metadata.name ?? request.name, uid: '', generation: 0 };
   if (kind === 'TrafficRule') {
@@ -194,7 +194,7 @@ export const warnOfMeaning: Warn = (request, { client }) => {
     return [...emptyNodeSelectors(applied.spec), ...contradictingPolicies(client.policySet(), applied), ...permittingRules(client.policySet(), applied)];
   }
   if (kind === 'Agreement') return [...unmetPolicies(client.policySet(), spec as Agreement['spec']), ...idleRules(spec as Agreement['spec'])];
-  if (kind === 'PolicyException') return notYetTaken(client.policySet(), named.name, withDefaults('PolicyException', spec as PolicyException['spec']));
+  if (kind === 'PolicyException') return notYetTaken(client.policySet(), named.name, withDefaults('PolicyException', spec as PolicyException['spec']), now());
   return [];
 };
 
@@ -209,8 +209,8 @@ function unmetPolicies({ policies }: PolicySet, { terms }: Agreement['spec']): s
 }
 
 /** Whoever takes the approvals out of an exception in force may think that this ends it. */
-function notYetTaken(set: PolicySet, name: string, spec: PolicyException['spec']): string[] {
-  const missing = missingApprovals(set, spec);
+function notYetTaken(set: PolicySet, name: string, spec: PolicyException['spec'], time: number): string[] {
+  const missing = whyNotTaken(set, { name, spec }, time);
   const former = set.exceptions?.find((exception) => exception.name === name);
   if (missing.length === 0 || !former) return missing;
   return [...missing, `what was approved under this name holds until ${former.spec.expiresAt} all the same; to end it now: kubectl delete policyexception ${name}`];

@@ -1,7 +1,7 @@
 // Which changes of a policy set in force the validators would not take. Pure.
 import { hashOfJson } from '../../../chain/client/hashOfJson.js';
 import { requiredBy } from '../../../policy/court/checkAgreements.js';
-import { missingApprovals } from '../../../policy/missingApprovals.js';
+import { missingApprovals, whyNotTaken } from '../../../policy/missingApprovals.js';
 import type { PolicySet } from '../../../policy/types.js';
 import { oneLine } from '../../bpci/table.js';
 
@@ -26,15 +26,19 @@ export function withPinned(before: PolicySet, wanted: PolicySet): PolicySet {
   return { ...wanted, policies: [...wanted.policies.filter(({ name }) => !namesake(kept, name)), ...kept] };
 }
 
-/** An exception that lacks approvals is not taken, and leaves the version in force as it is. */
-export const withApproved = (before: PolicySet, wanted: PolicySet): PolicySet => ({
+/** The end of one that is in force was judged when it was taken. */
+const faultsOf = (one: NonNullable<PolicySet['exceptions']>[number], before: PolicySet | undefined, wanted: PolicySet, time: number) =>
+  before?.exceptions?.includes(one) ? missingApprovals(wanted, one.spec) : whyNotTaken(wanted, one, time);
+
+/** An exception that lacks approvals, or does not end in time if it is applied at `time`, is not taken, and leaves the version in force as it is. */
+export const withApproved = (before: PolicySet | undefined, wanted: PolicySet, time: number): PolicySet => ({
   ...wanted,
-  exceptions: (wanted.exceptions ?? []).flatMap((one) => (missingApprovals(wanted, one.spec).length === 0 ? one : (namesake(before.exceptions, one.name) ?? []))),
+  exceptions: (wanted.exceptions ?? []).flatMap((one) => (faultsOf(one, before, wanted, time).length === 0 ? one : (namesake(before?.exceptions, one.name) ?? []))),
 });
 
 /** Exceptions that change nothing, for whoever wonders why. */
-export const unapproved = (wanted: PolicySet, before?: PolicySet): string[] =>
+export const unapproved = (before: PolicySet | undefined, wanted: PolicySet, time: number): string[] =>
   (wanted.exceptions ?? []).flatMap((one) => {
     const isEdit = (namesake(before?.exceptions, one.name) ?? one) !== one;
-    return missingApprovals(wanted, one.spec).map((why) => oneLine(`PolicyException ${one.name} does not count: ${why}${isEdit ? '; the version in force stays' : ''}`));
+    return faultsOf(one, before, wanted, time).map((why) => oneLine(`PolicyException ${one.name} does not count: ${why}${isEdit ? '; the version in force stays' : ''}`));
   });
