@@ -12,7 +12,7 @@ interface ParameterRule {
   pattern: Readonly<Record<string, { syntax: RegExp; cure: string }>>;
 }
 const positive = { syntax: /^[1-9][0-9]{0,14}$/, cure: 'give a whole number from 1' };
-const PARAMETERS: Readonly<Record<TrafficObligation['type'], ParameterRule>> = {
+export const PARAMETERS: Readonly<Record<TrafficObligation['type'], ParameterRule>> = {
   encrypt: { oneOf: [], pattern: {} },
   'rate-limit': { oneOf: ['requestsPerSecond', 'bytesPerSecond'], pattern: { requestsPerSecond: positive, bytesPerSecond: positive } },
   notify: { oneOf: ['to'], pattern: {} },

@@ -38,6 +38,11 @@ const manifest = (kind: string, name: string, spec: object) => JSON.stringify({ 
 const publicIn = (region: string) => pod('web', 'shop').replace('Restricted', 'Public').replace('region: US', `region: ${region}`);
 const requiring = (expression: string) => aPolicy('p', { regions: ['EU'], classifications: ['Public'], rules: [aRule({ requirement: { expression } })] });
 
+it.each(['toString', '__proto__'])('refuses a parameter named %s', async (name) => {
+  const rule = manifest('TrafficRule', 'r', { light: 'Yellow', obligations: [{ type: 'encrypt', parameters: { [name]: 'x' } }], clause: { text: 'c' } });
+  expect(await test(publicIn('EU') + rule)).toEqual({ exitCode: 2, text: expect.stringContaining(`"${name}" cannot be the name of a parameter`) as string });
+});
+
 it('judges by the policy in force where an agreement keeps it from being changed', async () => {
   const text = publicIn('EU') + manifest('BisoPolicy', 'p', requiring('pod.priority == 0').spec);
   set = aPolicySet({ policies: [requiring('false')] });

@@ -93,6 +93,7 @@ describe('checkResource', () => {
       agreement({ terms: { ...agreement().terms, validUntil: '2020-01-01T00:00:00Z' } }),
       /spec\.terms\.validUntil.*not after/,
     ],
+    ['TrafficRule', 'a parameter that is named as a member of every object', { ...yellow, obligations: [{ type: 'encrypt', parameters: { constructor: 'x' } }] }, /spec\.obligations\[0\]\.parameters: "constructor" cannot be the name of a parameter/],
     ['EncCluster', 'nodes of a region as the cloud calls it, which it would never have', { ...clusterSpec, nodeSelector: { matchLabels: { 'topology.kubernetes.io/region': 'eu-west-1' } } }, /spec\.nodeSelector: "eu-west-1" is no region that a node can commit.*use one of US, EU, APAC/],
     ['Workload', 'an unknown cluster', workload({ clusterRef: 'mars' }), /EncCluster "mars", which is not registered/],
     [
@@ -223,6 +224,7 @@ describe('warnOfMeaning', () => {
     ['a Red rule of lower priority', { ...plain, light: 'Red', priority: 1 }, [/is never asked/, /eu-to-us \(Yellow\) decides/]],
     ['the same light', yellow, []],
     ['a notice to an address that takes none', { ...yellow, priority: 900, obligations: [{ type: 'notify', parameters: { to: 'dpo@bank.example' } }] }, [/^spec\.obligations\[0\]\.parameters\.to: "dpo@bank\.example" is no URL; name a URL .* nobody is told, and the flow is closed$/]],
+    ['a misspelt parameter', { ...yellow, priority: 900, obligations: [{ type: 'encrypt', parameters: { port: '5432', ports: '443' } }] }, [/^spec\.obligations\[0\]\.parameters: nothing here reads "port"; encrypt has ports, algorithm\./]],
     ['another class', { ...plain, light: 'Red', source: { regions: ['EU'], classifications: ['Public'] } }, []],
     ['another region', { ...plain, light: 'Red', destination: { regions: ['APAC'] } }, []],
   ])('TrafficRule: %s', (_name, spec, expected) =>

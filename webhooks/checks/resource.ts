@@ -6,7 +6,6 @@ import { showValue, type FieldError } from '../../api/fieldError.js';
 import type { Agreement, BisoPolicy, Dispute, EncCluster, PolicyException, Proposal, Resource, TrafficRule, Workload } from '../../api/index.js';
 import { ANNOTATIONS, FINALIZER, LABELS, SCHEDULER_NAME, type Kind } from '../../api/labels.js';
 import { ENFORCES_ANNOTATION, enforcesFault } from '../../api/networkEnforces.js';
-import { validateResource } from '../../api/validate/validateResource.js';
 import { withoutNulls } from '../../api/withoutNulls.js';
 import { verifyAgreementSignatures } from '../../chain/client/agreementSignatures.js';
 import { disputeSignatureErrors } from '../../chain/client/disputeObject.js';
@@ -18,6 +17,7 @@ import { requiredBy } from '../../policy/court/checkAgreements.js';
 import { emptyNodeSelectors } from '../../policy/emptyNodeSelectors.js';
 import { idleRules } from '../../policy/idleRules.js';
 import { whyNotTaken } from '../../policy/missingApprovals.js';
+import { unknownParameters, validateApplied } from '../../policy/obligationParameters.js';
 import { asCreated } from '../../policy/pod/asCreated.js';
 import { creationGuards } from '../../policy/pod/podGuards.js';
 import type { PodLike } from '../../policy/pod/podLike.js';
@@ -138,7 +138,7 @@ function onlyShrinks({ object, oldObject }: AdmissionRequest): boolean {
 
 async function questionOf(request: AdmissionRequest, context: CheckContext): Promise<Partial<AdmissionFacts>> {
   const resource = request.object as unknown as Resource;
-  const shape = validateResource(resource, (request.oldObject ?? undefined) as unknown as Resource | undefined);
+  const shape = validateApplied(resource, (request.oldObject ?? undefined) as unknown as Resource | undefined);
   const errors = shape.length > 0 ? shape : meaningErrors(resource, context.client.chainId);
   if (errors.length > 0) return { guards: errors.map(fieldGuard) };
   if ((resource.kind as Kind) === 'EncCluster') {
@@ -187,7 +187,7 @@ export const warnOfMeaning: Warn = (request, { client, now }) => {
   if (kind === 'TrafficRule') {
     const applied = { ...named, spec: spec as TrafficRule['spec'] };
     const set = client.policySet();
-    return [...unsentNotices(applied.spec), ...shadowingRules(set, applied), ...overlappingRules(set, applied), ...refusingPolicies(set, applied), ...openedByConditions(set, applied), ...invertedLimits(applied)];
+    return [...unknownParameters(applied.spec), ...unsentNotices(applied.spec), ...shadowingRules(set, applied), ...overlappingRules(set, applied), ...refusingPolicies(set, applied), ...openedByConditions(set, applied), ...invertedLimits(applied)];
   }
   if (kind === 'BisoPolicy') {
     const applied = { ...named, spec: spec as BisoPolicy['spec'] };

@@ -3,10 +3,10 @@ import { formatFieldErrors, type FieldError } from '../../../api/fieldError.js';
 import type { Agreement, BisoPolicy, EncCluster, PolicyException, Resource, ResourceByKind, TrafficRule } from '../../../api/index.js';
 import { API_VERSION, KINDS, type Kind } from '../../../api/labels.js';
 import { withDefaults } from '../../../api/defaults.js';
-import { validateResource } from '../../../api/validate/validateResource.js';
 import { agreementHash } from '../../../chain/client/agreementSignatures.js';
 import { exceptionSignatureErrors } from '../../../chain/client/exceptionSignatures.js';
 import { SUPPORTED_PROTOCOL } from '../../../chain/ledger/protocol/protocol.js';
+import { validateApplied } from '../../../policy/obligationParameters.js';
 import { protocolOf, type Named, type PolicySet } from '../../../policy/types.js';
 import { validateBisoPolicy, validateTrafficRule } from '../../../policy/validatePolicy.js';
 import { CliError } from '../../bpci/cliError.js';
@@ -35,7 +35,7 @@ function meaningErrors(resource: Resource): FieldError[] {
 /** Throws CliError naming file, object and field. */
 export function mustBeValid(manifest: Manifest): void {
   const resource = manifest as unknown as Resource;
-  const shape = validateResource(resource);
+  const shape = validateApplied(resource);
   const errors = shape.length > 0 ? shape : meaningErrors(resource);
   if (errors.length > 0) throw new CliError(`${manifest.file}: ${manifest.kind} ${manifest.metadata.name}: ${formatFieldErrors(errors)}`);
 }

@@ -1,0 +1,25 @@
+// Names of obligations' parameters that mean nothing here, or that the validators cannot read: for whoever tests or applies a TrafficRule.
+import type { FieldError } from '../api/fieldError.js';
+import type { Resource, TrafficObligation, TrafficRule, TrafficRuleSpec } from '../api/index.js';
+import { schemaErrors } from '../api/validate/schemaErrors.js';
+import { validateResource } from '../api/validate/validateResource.js';
+import { PARAMETERS } from '../api/validate/validateTrafficRule.js';
+
+/** `algorithm` is only passed on, to whoever keeps the obligation. */
+const knownOf = (type: TrafficObligation['type']): readonly string[] => (type === 'encrypt' ? ['ports', 'algorithm'] : PARAMETERS[type].oneOf);
+
+const parametersOf = ({ obligations = [] }: TrafficRuleSpec) =>
+  obligations.flatMap(({ type, parameters = {} }, index) => Object.keys(parameters).map((name) => ({ type, name, path: `spec.obligations[${index}].parameters` })));
+
+/** One sentence for each. They are not refused, for they may be meant for a service mesh. */
+export const unknownParameters = (spec: TrafficRuleSpec): string[] =>
+  parametersOf(spec)
+    .filter(({ type, name }) => !knownOf(type).includes(name))
+    .map(({ type, name, path }) => `${path}: nothing here reads ${JSON.stringify(name).slice(0, 100)}; ${type} has ${knownOf(type).join(', ')}. Correct the name, unless it is meant for a service mesh`);
+
+/** validateResource, which throws on a parameter that is named as a member of every object, and has to go on so for old blocks. */
+export function validateApplied(resource: Resource, old?: Resource): FieldError[] {
+  const isRule = resource.kind === 'TrafficRule' && schemaErrors('TrafficRule', resource).length === 0;
+  const reserved = isRule ? parametersOf((resource as TrafficRule).spec).filter(({ name }) => name in Object.prototype) : [];
+  return reserved.length > 0 ? reserved.map(({ name, path }) => ({ path, value: name, message: 'cannot be the name of a parameter', cure: 'give it another' })) : validateResource(resource, old);
+}
