@@ -1,4 +1,5 @@
-# Kubernetes Pod Security Standards, Baseline (v1.37). Windows and Linux.
+# Kubernetes Pod Security Standards, Baseline (v1.37). Windows and Linux. Pods with hostUsers: false are held to it like others:
+# procMount: Unmasked is refused, which Pod Security Admission allows them.
 apiVersion: enc.metanode.io/v1alpha1
 kind: BisoPolicy
 metadata:
