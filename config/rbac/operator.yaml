@@ -46,7 +46,7 @@ rules:
     verbs: [get, patch]
   - apiGroups: ['']
     resources: [persistentvolumes]
-    verbs: [get, list, watch]
+    verbs: [get, list, watch, patch] # which claim a free one is for; the policy below lets nothing else through
   - apiGroups: [storage.k8s.io]
     resources: [storageclasses]
     verbs: [get]
@@ -126,6 +126,42 @@ metadata:
   name: enc-operator-nodes
 spec:
   policyName: enc-operator-nodes
+  validationActions: [Deny]
+---
+# Whoever may change a volume's claim or its reclaim policy can take or destroy anybody's data.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: enc-operator-volumes
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    resourceRules:
+      - { apiGroups: [''], apiVersions: [v1], operations: [UPDATE], resources: [persistentvolumes] }
+  matchConditions:
+    - name: by-the-operator
+      expression: request.userInfo.username == 'system:serviceaccount:enc-system:enc-operator'
+  variables:
+    - name: own
+      expression: "['claimRef', 'pv.kubernetes.io/bound-by-controller']"
+    - name: parts
+      expression: '[[dyn(oldObject.spec), dyn(object.spec)], [dyn(oldObject.metadata.?annotations.orValue({})), dyn(object.metadata.?annotations.orValue({}))]]'
+  validations:
+    - expression: >-
+        !has(oldObject.spec.claimRef)
+        && variables.parts.all(both, both.all(one, one.all(key, key in variables.own || (key in both[0] && key in both[1] && both[0][key] == both[1][key]))))
+        && object.metadata.?labels.orValue({}) == oldObject.metadata.?labels.orValue({})
+        && object.metadata.?finalizers.orValue([]) == oldObject.metadata.?finalizers.orValue([])
+        && object.metadata.?ownerReferences.orValue([]) == oldObject.metadata.?ownerReferences.orValue([])
+      message: the operator changes nothing of a PersistentVolume but spec.claimRef of one that has none
+      reason: Forbidden
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: enc-operator-volumes
+spec:
+  policyName: enc-operator-volumes
   validationActions: [Deny]
 ---
 # What the operator is about to do, or has done without a receipt so far. It has no data here, so applying it again leaves that.

@@ -1,4 +1,4 @@
-// A cloud's node and the operator's own service account on a real API server: which labels it keeps there, what else it may not change, and where pinned pods go.
+// A cloud's node and the operator's own service account on a real API server: which labels it keeps there, what else it may not change of it and of volumes, and where pinned pods go.
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
@@ -83,6 +83,18 @@ it.each<[string, object]>([
   ['an owner, with which it would go', { metadata: { ownerReferences: [{ apiVersion: 'v1', kind: 'Node', name: 'us-1', uid: 'u' }] } }],
 ])('gets nothing else from the operator: not %s', async (_what, patch) => {
   await expect(change(own, patch)).rejects.toMatchObject({ code: 'Forbidden', message: expect.stringMatching(/changes nothing of a node but/) as string });
+});
+
+it('gives a free volume to a claim, and changes nothing else of any', async () => {
+  const spec = { capacity: { storage: '1Gi' }, accessModes: ['ReadWriteOnce'], nfs: { server: 'nfs', path: '/' }, mountOptions: ['ro'] };
+  await admin.create(RESOURCES.PersistentVolume.collection, { metadata: { name: 'disk' }, spec });
+  const patched = (patch: object, query = {}) => own.patch(RESOURCES.PersistentVolume.path('disk'), 'application/merge-patch+json', patch, query);
+  const isRefused = (patch: object) => expect(patched(patch, { dryRun: 'All' })).rejects.toThrow(/changes nothing of a PersistentVolume but/);
+  await soon(() => isRefused({ spec: { persistentVolumeReclaimPolicy: 'Delete' } }));
+  for (const other of [{ mountOptions: null }, { storageClassName: 'other' }]) await isRefused({ spec: other });
+  for (const metadata of [{ annotations: { a: 'b' } }, { labels: { a: 'b' } }, { finalizers: ['example.com/a'] }]) await isRefused({ metadata });
+  await patched({ metadata: { annotations: { 'pv.kubernetes.io/bound-by-controller': 'yes' } }, spec: { claimRef: { namespace: 'payments', name: 'data' } } });
+  for (const claimRef of [null, { name: 'other' }]) await isRefused({ spec: { claimRef } });
 });
 
 describe('a pod pinned to its region', () => {

@@ -69,7 +69,7 @@ describe('where volumes can be used', () => {
 describe('volumes that were made beforehand', () => {
   const on = (...nodes: string[]) => ({ required: { nodeSelectorTerms: [{ matchExpressions: [{ key: 'kubernetes.io/hostname', operator: 'In', values: nodes }] }] } });
   const disk = (name: string, node: string, { phase = 'Available', ...spec }: { phase?: string; capacity?: object; accessModes?: string[]; claimRef?: object } = {}) => ({
-    metadata: { name },
+    metadata: { name, resourceVersion: '7' },
     spec: { storageClassName: 'local', capacity: { storage: '16Gi' }, accessModes: ['ReadWriteOnce'], nodeAffinity: on(node), ...spec },
     status: { phase },
   });
@@ -115,8 +115,39 @@ describe('volumes that were made beforehand', () => {
     const { api, patch } = stand(...others, disk('elsewhere', 'us-1'), disk('large', 'eu-1', { capacity: { storage: '1Ti' } }), disk('right', 'eu-1'));
     const taken = new Map<string, string>();
     await Promise.all(['data', 'logs'].map((name) => claimVolumes(api, podWith(claim(name)), 'eu-1', taken)));
-    expect(patch.mock.calls.map(([, , change]: unknown[]) => change)).toEqual([{ metadata: { uid: 'data' }, spec: { volumeName: 'right' } }, { metadata: { uid: 'logs' }, spec: { volumeName: 'large' } }]);
+    const kept = (volume: string, name: string) => [
+      `/api/v1/persistentvolumes/${volume}`,
+      'application/merge-patch+json',
+      { metadata: { resourceVersion: '7', annotations: { 'pv.kubernetes.io/bound-by-controller': 'yes' } }, spec: { claimRef: { apiVersion: 'v1', kind: 'PersistentVolumeClaim', namespace: 'payments', name, uid: name } } },
+    ];
+    expect(patch.mock.calls).toEqual([kept('right', 'data'), kept('large', 'logs')]);
     await expect(claimVolumes(api, podWith(claim('more')), 'eu-1', taken)).rejects.toMatchObject({ code: 'VolumePending', message: expect.stringMatching(/more finds no free PersistentVolume of StorageClass local on node eu-1/) as string });
+  });
+
+  const forData = { namespace: 'payments', name: 'data' };
+  it.each([
+    ['by a person', { claimRef: forData }, 'us-1'],
+    ['by a former leader', { claimRef: { ...forData, uid: 'data' }, phase: 'Bound' }, 'us-1'],
+    ['but for a former one of its name', { claimRef: { ...forData, uid: 'former' }, phase: 'Released' }, 'eu-1'],
+    ['but in another namespace', { claimRef: { ...forData, namespace: 'shop' } }, 'eu-1'],
+    ['but too small', { claimRef: forData, capacity: { storage: '1Gi' } }, 'eu-1'],
+  ])('say where a pod goes if one is kept for its claim: %s', async (_how, kept, node) => {
+    const { api } = stand(disk('free', 'eu-1'), disk('kept', 'us-1', kept));
+    expect(await volumeNodes(api, podWith(claim('data')), new Map())).toEqual([on(node).required.nodeSelectorTerms]);
+  });
+
+  it('are not taken for a claim that one is kept for, whose pod waits until the two are bound', async () => {
+    const { api, patch } = stand(disk('free', 'eu-1'), disk('other', 'us-1'), disk('kept', 'us-1', { claimRef: forData }));
+    await expect(claimVolumes(api, podWith(claim('data')), 'eu-1', new Map())).rejects.toThrow('cannot be used on node eu-1');
+    await expect(claimVolumes(api, podWith(claim('data')), 'us-1', new Map())).rejects.toMatchObject({ code: 'VolumePending', message: expect.stringContaining('has not bound them yet') as string });
+    expect(patch).not.toHaveBeenCalled();
+  });
+
+  it('keep a pod from its node if the claim was bound to one elsewhere in the same moment', async () => {
+    const { api, patch } = stand(disk('a', 'eu-1'));
+    const after = (path: string) => (path.endsWith('/far') ? disk('far', 'us-1') : { metadata: { name: 'data' }, spec: { volumeName: 'far' }, status: { phase: 'Bound' } });
+    const get = async (path: string) => (patch.mock.calls.length > 0 && path.includes('/persistentvolume') ? after(path) : api.get(path));
+    await expect(claimVolumes({ get, patch } as unknown as KubeApi, podWith(claim('data')), 'eu-1', new Map())).rejects.toThrow('cannot be used on node eu-1');
   });
 
   it('are waited for when none suits', async () => {

@@ -5,13 +5,15 @@ import { nodeTerms } from '../../policy/pod/podFacts.js';
 import type { NodeTerms } from '../../policy/types.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
 import { isKubeError } from '../../kube/kubeError.js';
-import { RESOURCES, type KubeObject, type Pod } from '../../kube/kubeObject.js';
+import { RESOURCES, type KubeObject, type Pod, type ResourceType } from '../../kube/kubeObject.js';
 import type { ClaimUsers } from './claimUsers.js';
-import { freeVolumes, isReachedFrom, NO_PROVISIONER, nodesWithAll, shareOut, termsOfVolume, type Claim, type Given, type PersistentVolume, type Taken } from './readyVolumes.js';
+import { isReachedFrom, NO_PROVISIONER, nodesWithAll, shareOut, termsOfVolume, volumesFor, type Claim, type Given, type PersistentVolume, type Taken } from './readyVolumes.js';
 import { VolumePending, volumesOf } from './volumePending.js';
 
 /** Only its provisioner takes it off again: the volume may be under way. */
 const SELECTED_NODE = 'volume.kubernetes.io/selected-node';
+/** Kubernetes frees such a volume again if its claim gets another. */
+const BOUND_BY_CONTROLLER = 'pv.kubernetes.io/bound-by-controller';
 const BOUND_TRIES = 30;
 const BOUND_EVERY_MS = 100;
 /** Of one claim: each is compared with every free volume. */
@@ -84,17 +86,18 @@ async function termsOf(api: Pick<KubeApi, 'get'>, claim: Claim): Promise<NodeTer
   return nodeTerms(expressions.map((matchExpressions) => ({ matchExpressions })));
 }
 
-/** For each StorageClass, the nodes that have a volume for each of its claims. Rejects with VolumePending where none has. */
+/** The nodes of each volume that names its claim; for each StorageClass, those that have a volume for each of its other claims. Rejects with VolumePending where none has. */
 async function readyNodes(api: Pick<KubeApi, 'get'>, claims: readonly Claim[], taken: Taken): Promise<NodeTerms[]> {
-  const volumes = await freeVolumes(api);
-  return [...new Set(claims.map(({ spec }) => spec?.storageClassName))].map((name) => {
-    const ofClass = claims.filter(({ spec }) => spec?.storageClassName === name);
-    const terms = nodesWithAll(ofClass, volumes, taken);
+  const { kept, open, free } = await volumesFor(api, claims);
+  const ofClasses = [...new Set(open.map(({ spec }) => spec?.storageClassName))].map((name) => {
+    const ofClass = open.filter(({ spec }) => spec?.storageClassName === name);
+    const terms = nodesWithAll(ofClass, free, taken);
     if (terms) return terms;
-    const all = shareOut(ofClass, volumes, taken);
+    const all = shareOut(ofClass, free, taken);
     if ('without' in all) throw noneFree(all.without, '');
     throw new VolumePending(`no node has a free PersistentVolume of StorageClass ${name} for each of the pod's ${ofClass.length} PersistentVolumeClaims: ${ofClass.map(({ metadata }) => metadata.name).join(', ')}`);
   });
+  return [...kept.map(({ volume }) => nodeTerms(termsOfVolume(volume))), ...ofClasses];
 }
 
 /** For each volume that not every node can use, those that can. Rejects with VolumePending while nobody knows, or when there are too many. */
@@ -116,34 +119,46 @@ export async function volumeNodes(api: Pick<KubeApi, 'get'>, pod: Pod, taken: Ta
   return [...new Map(found.filter(({ length }) => length > 0).map((terms) => [JSON.stringify(terms), terms])).values()];
 }
 
-/** Chosen at once, so that a node with too few keeps none of them. Rejects with VolumePending. */
+const outOfReach = ({ metadata }: Claim, node: string) => new VolumePending(`the volume of PersistentVolumeClaim ${metadata.name} cannot be used on node ${node}`);
+
+/** For the claims that no volume names yet. Chosen at once, so that a node with too few keeps none of them. Rejects with VolumePending. */
 async function chosenOn(api: Pick<KubeApi, 'get'>, claims: readonly Claim[], node: string, taken: Taken): Promise<Given[]> {
   if (claims.length === 0) return [];
-  const [volumes, where] = [await freeVolumes(api), await api.get<KubeObject>(RESOURCES.Node.path(node))];
-  const given = shareOut(claims, volumes.filter((volume) => isReachedFrom(volume, where)), taken);
+  const [{ kept, open, free }, where] = [await volumesFor(api, claims), await api.get<KubeObject>(RESOURCES.Node.path(node))];
+  const far = kept.find(({ volume }) => !isReachedFrom(volume, where));
+  if (far) throw outOfReach(far.claim, node);
+  const given = shareOut(open, free.filter((volume) => isReachedFrom(volume, where)), taken);
   if ('without' in given) throw noneFree(given.without, ` on node ${node}`);
   for (const { claim, volume } of given) taken.set(volume.metadata.name, claim.metadata.uid ?? '');
   return given;
 }
 
-const pathOf = ({ metadata: { name, namespace } }: Claim): string => RESOURCES.PersistentVolumeClaim.path(name, namespace);
-
-/** Kubernetes binds a claim that names its volume within a second; a kubelet that comes first looks again only after many. */
-async function untilBound(api: Pick<KubeApi, 'get'>, path: string): Promise<void> {
-  for (let tries = 0; tries < BOUND_TRIES && (await api.get<Claim>(path)).status?.phase !== 'Bound'; tries++) await sleep(BOUND_EVERY_MS);
+/** Kubernetes binds a claim within a second when a volume names it with its uid. Rejects with VolumePending. */
+async function whenBound(api: Pick<KubeApi, 'get'>, { metadata: { name, namespace } }: Claim): Promise<Claim> {
+  for (let tries = 0; tries < BOUND_TRIES; tries++) {
+    const now = await api.get<Claim>(RESOURCES.PersistentVolumeClaim.path(name, namespace));
+    if (now.status?.phase === 'Bound') return now;
+    await sleep(BOUND_EVERY_MS);
+  }
+  throw new VolumePending(`a PersistentVolume is kept for PersistentVolumeClaim ${name}, and Kubernetes has not bound them yet: kubectl describe pvc ${name} -n ${namespace} says what it waits for`);
 }
 
 /** Another pod may have given a claim its volume since this one was placed. Rejects with VolumePending. */
 async function mustBeReached(api: Pick<KubeApi, 'get'>, claims: readonly Claim[], node: string): Promise<void> {
   let where: KubeObject | undefined;
-  for (const { metadata, spec: { volumeName } = {} } of claims) {
+  for (const claim of claims) {
+    const { volumeName } = claim.spec ?? {};
     if (!volumeName) continue;
     const volume = await volumeAt(api, volumeName);
     if (termsOfVolume(volume).length === 0) continue;
     where ??= await api.get<KubeObject>(RESOURCES.Node.path(node));
-    if (!isReachedFrom(volume, where)) throw new VolumePending(`the volume of PersistentVolumeClaim ${metadata.name} cannot be used on node ${node}`);
+    if (!isReachedFrom(volume, where)) throw outOfReach(claim, node);
   }
 }
+
+/** Only as it was read: rejects with KubeError 'Conflict' where somebody was quicker, as kube-scheduler may be. */
+const change = (api: Pick<KubeApi, 'patch'>, { path }: ResourceType, { metadata: { name, namespace, uid, resourceVersion } }: KubeObject, annotations: object, rest: object = {}) =>
+  api.patch(path(name, namespace), 'application/merge-patch+json', { metadata: { uid, resourceVersion, annotations }, ...rest });
 
 /** Says for which node volumes are to be made, and gives claims those that are ready there. Rejects with VolumePending. */
 export async function claimVolumes(api: Pick<KubeApi, 'get' | 'patch'>, pod: Pod, node: string, taken: Taken, users?: ClaimUsers): Promise<void> {
@@ -159,10 +174,12 @@ export async function claimVolumes(api: Pick<KubeApi, 'get' | 'patch'>, pod: Pod
   const other = toMake.find((claim) => (selectedFor(claim) ?? node) !== node);
   if (other) throw new VolumePending(`the volume of PersistentVolumeClaim ${other.metadata.name} is being made for node ${selectedFor(other)}`);
   users?.take(claims, pod);
-  const change = (claim: Claim, { metadata, ...rest }: { metadata?: object; spec?: object }) =>
-    api.patch(pathOf(claim), 'application/merge-patch+json', { metadata: { uid: claim.metadata.uid, resourceVersion: claim.metadata.resourceVersion, ...metadata }, ...rest });
-  const chosen = await chosenOn(api, toChoose, node, taken);
-  for (const { claim, volume } of chosen) await change(claim, { spec: { volumeName: volume.metadata.name } });
-  for (const claim of toMake) if (selectedFor(claim) === undefined) await change(claim, { metadata: { annotations: { [SELECTED_NODE]: node } } });
-  for (const { claim } of chosen) await untilBound(api, pathOf(claim));
+  for (const { claim: { metadata: { namespace, name, uid } }, volume } of await chosenOn(api, toChoose, node, taken)) {
+    const claimRef = { apiVersion: 'v1', kind: 'PersistentVolumeClaim', namespace, name, uid };
+    await change(api, RESOURCES.PersistentVolume, volume, { [BOUND_BY_CONTROLLER]: 'yes' }, { spec: { claimRef } });
+  }
+  for (const claim of toMake) if (selectedFor(claim) === undefined) await change(api, RESOURCES.PersistentVolumeClaim, claim, { [SELECTED_NODE]: node });
+  const bound: Claim[] = [];
+  for (const claim of toChoose) bound.push(await whenBound(api, claim));
+  await mustBeReached(api, bound, node);
 }

@@ -21,23 +21,17 @@ interface Offered {
   volumeMode?: string;
 }
 export interface PersistentVolume extends KubeObject {
-  spec?: Offered & { claimRef?: object; capacity?: { storage?: string }; nodeAffinity?: { required?: { nodeSelectorTerms?: NodeSelectorTermLike[] } } };
+  spec?: Offered & { claimRef?: { namespace?: string; name?: string; uid?: string }; capacity?: { storage?: string }; nodeAffinity?: { required?: { nodeSelectorTerms?: NodeSelectorTermLike[] } } };
   status?: { phase?: string };
 }
 export interface Claim extends KubeObject {
   spec?: Offered & { volumeName?: string; selector?: LabelSelector; resources?: { requests?: { storage?: string } } };
   status?: { phase?: string };
 }
-/** By a volume's name, the uid of the claim to which it was just given: the API server's list does not tell yet. */
+/** By a volume's name, the uid of the claim for which it was just chosen: pods that are bound in the same moment would all try the smallest, and all but one fail. */
 export interface Taken {
   get(volume: string): string | undefined;
   set(volume: string, claimUid: string): unknown;
-}
-
-/** Those that no claim has. */
-export async function freeVolumes(api: Pick<KubeApi, 'get'>): Promise<PersistentVolume[]> {
-  const { items } = await api.get<{ items: PersistentVolume[] }>(RESOURCES.PersistentVolume.collection);
-  return items.filter(({ metadata, spec, status }) => status?.phase === 'Available' && spec?.claimRef === undefined && metadata.deletionTimestamp === undefined);
 }
 
 /** File systems without a limit of their own say any size, as JuiceFS 10Pi: one of them must not hold up who wants another volume. */
@@ -52,10 +46,19 @@ function bytesOf(storage = '0', tooLarge = LARGEST_QUANTITY): number {
 const sizeOf = ({ spec }: PersistentVolume) => bytesOf(spec?.capacity?.storage);
 const askedOf = ({ spec }: Claim) => bytesOf(spec?.resources?.requests?.storage, Infinity);
 
-function suits(volume: PersistentVolume, claim: Claim): boolean {
-  const [{ metadata, spec = {} }, { spec: wanted = {} }] = [volume, claim];
-  if (spec.storageClassName !== wanted.storageClassName || (spec.volumeMode ?? 'Filesystem') !== (wanted.volumeMode ?? 'Filesystem') || sizeOf(volume) < askedOf(claim)) return false;
-  return (wanted.accessModes ?? []).every((mode) => spec.accessModes?.includes(mode)) && selects(wanted.selector, metadata.labels ?? {});
+function fits(volume: PersistentVolume, claim: Claim): boolean {
+  const [{ spec = {} }, { spec: wanted = {} }] = [volume, claim];
+  if ((spec.volumeMode ?? 'Filesystem') !== (wanted.volumeMode ?? 'Filesystem') || sizeOf(volume) < askedOf(claim)) return false;
+  return (wanted.accessModes ?? []).every((mode) => spec.accessModes?.includes(mode));
+}
+
+const suits = (volume: PersistentVolume, claim: Claim): boolean =>
+  volume.spec?.storageClassName === claim.spec?.storageClassName && fits(volume, claim) && selects(claim.spec?.selector, volume.metadata.labels ?? {});
+
+/** Kubernetes binds the two, whatever their classes and labels. With another uid, it was a former claim's of that name. */
+function isKeptFor(volume: PersistentVolume, claim: Claim): boolean {
+  const { namespace, name, uid } = volume.spec?.claimRef ?? {};
+  return name === claim.metadata.name && namespace === claim.metadata.namespace && (!uid || uid === claim.metadata.uid) && fits(volume, claim);
 }
 
 export const termsOfVolume = ({ spec }: PersistentVolume): NodeSelectorTermLike[] => spec?.nodeAffinity?.required?.nodeSelectorTerms ?? [];
@@ -71,6 +74,18 @@ export function isReachedFrom(volume: PersistentVolume, { metadata: { name, labe
 export interface Given {
   claim: Claim;
   volume: PersistentVolume;
+}
+
+/** `kept`: the claims that a volume names already. `open`: the others. `free`: the volumes that name no claim. */
+export async function volumesFor(api: Pick<KubeApi, 'get'>, claims: readonly Claim[]): Promise<{ kept: Given[]; open: Claim[]; free: PersistentVolume[] }> {
+  const { items } = await api.get<{ items: PersistentVolume[] }>(RESOURCES.PersistentVolume.collection);
+  const volumes = items.filter(({ metadata }) => metadata.deletionTimestamp === undefined);
+  const kept = claims.flatMap((claim) => {
+    const volume = volumes.find((one) => isKeptFor(one, claim));
+    return volume ? [{ claim, volume }] : [];
+  });
+  const open = claims.filter((claim) => !kept.some((one) => one.claim === claim));
+  return { kept, open, free: volumes.filter(({ spec, status }) => status?.phase === 'Available' && spec?.claimRef === undefined) };
 }
 
 /** A free volume for each claim, the smallest that suits; the smallest claim first, as Kubernetes does. Where there are too few, the claim that gets none. */

@@ -324,12 +324,13 @@ template:
 {{- end -}}
 {{- end }}
 
-{{/* What the operator may change of a node, of config/rbac too, for the account that it has here. */}}
-{{- define "mainnet.operatorNodes" -}}
-{{- $here := printf "%s:%s-operator" .Release.Namespace (include "mainnet.name" .) -}}
-{{- range splitList "\n---\n" (.Files.Get "files/rbac/operator.yaml") -}}
+{{/* What the operator may change of nodes or of volumes, of config/rbac too, for the account that it has here. */}}
+{{- define "mainnet.operatorPolicy" -}}
+{{- $here := printf "%s:%s-operator" .root.Release.Namespace (include "mainnet.name" .root) -}}
+{{- $policy := printf "enc-operator-%s" .of -}}
+{{- range splitList "\n---\n" (.root.Files.Get "files/rbac/operator.yaml") -}}
 {{- $object := fromYaml . -}}
-{{- if eq (default "" $object.kind) "ValidatingAdmissionPolicy" -}}
+{{- if and (eq (default "" $object.kind) "ValidatingAdmissionPolicy") (eq $object.metadata.name $policy) -}}
 {{- toYaml $object.spec | replace "enc-system:enc-operator" $here -}}
 {{- end -}}
 {{- end -}}

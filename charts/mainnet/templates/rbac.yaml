@@ -79,24 +79,26 @@ metadata:
 roleRef: { apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: {{ $name }}-operator }
 subjects:
   - { kind: ServiceAccount, name: {{ $name }}-operator, namespace: {{ $ns }} }
+{{- range list "nodes" "volumes" }}
 ---
-# Of a node it changes the labels that say where it stands, and nothing else.
+# Of a node it changes the labels that say where it stands, of a free volume which claim it is for, and nothing else.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
-  name: {{ $name }}-operator-nodes
+  name: {{ $name }}-operator-{{ . }}
   labels: {{- $labels | nindent 4 }}
 spec:
-  {{- include "mainnet.operatorNodes" $ | nindent 2 }}
+  {{- include "mainnet.operatorPolicy" (dict "root" $ "of" .) | nindent 2 }}
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
 metadata:
-  name: {{ $name }}-operator-nodes
+  name: {{ $name }}-operator-{{ . }}
   labels: {{- $labels | nindent 4 }}
 spec:
-  policyName: {{ $name }}-operator-nodes
+  policyName: {{ $name }}-operator-{{ . }}
   validationActions: [Deny]
+{{- end }}
 ---
 # Leader election, and what one leader leaves to the next.
 apiVersion: rbac.authorization.k8s.io/v1
