@@ -82,6 +82,12 @@ export const ANNOTATIONS = {
  */
 export const ENDPOINTS_ANNOTATION = `${GROUP}/endpoints`;
 
+/**
+ * On a Workload's Deployment, as a label and as an annotation: a hash of the template that it was given. `kubectl rollout undo` brings back
+ * the annotations of a former one and leaves the labels. Not in the template, where it would replace the pods that run without it.
+ */
+export const TEMPLATE_MARK = `${GROUP}/template`;
+
 /** A user in group enc.metanode.io:region:EU receives data in the EU: where exec, attach and port-forward carry a pod's data to. */
 export const REGION_GROUP = `${GROUP}:region:`;
 

@@ -1,9 +1,11 @@
-// What a user is told when the Deployment or Job of a Workload cannot be applied.
-import { expect, it } from 'vitest';
+// What a user is told when the Deployment or Job of a Workload cannot be applied, and when its template is put back whole.
+import { describe, expect, it, vi } from 'vitest';
 import type { OwnerReference } from '../../api/objectMeta.js';
+import { sample } from '../../api/testing/samples.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
 import { KubeError } from '../../kube/kubeError.js';
-import { RESOURCES } from '../../kube/kubeObject.js';
+import { RESOURCES, type KubeObject } from '../../kube/kubeObject.js';
+import { wantedChild } from '../workload/child.js';
 import { carryOut, type Hands } from './carryOut.js';
 
 const ownedBy = (uid: string) => [{ apiVersion: 'enc.metanode.io/v1alpha1', kind: 'Workload', name: 'web', uid }] satisfies OwnerReference[];
@@ -38,4 +40,44 @@ it('what is wrong with the template of a new one is told, not that it is not the
   const object = { metadata: { name: 'web', namespace: 'payments' } };
   const applied = carryOut({ api } as Hands, RESOURCES.Workload, object, [{ do: 'apply', resource: RESOURCES.Deployment, object, live: undefined }], async () => undefined);
   await expect(applied).rejects.toThrow('volumeMounts[0].name');
+});
+
+describe('the template of a Deployment', () => {
+  function childWith(container: string) {
+    const workload = sample('Workload');
+    workload.metadata.uid = 'ours';
+    workload.spec.template.spec = { containers: [{ name: container, image: 'demo:1' }] };
+    return wantedChild(workload);
+  }
+  const [former, object] = [childWith('old'), childWith('new')];
+  const ofTemplate = { 'f:spec': { 'f:template': {} } };
+  const kept = [{ manager: 'enc-operator', operation: 'Apply', fieldsV1: ofTemplate }, { manager: 'kube-controller-manager', operation: 'Update', fieldsV1: {} }];
+  const managedFields = [...kept, ...['kubectl', 'enc-operator'].map((manager) => ({ manager, operation: 'Update', fieldsV1: ofTemplate }))];
+  const whole = [[{ op: 'replace', path: '/spec/template', value: object.spec['template'] }], [{ op: 'replace', path: '/metadata/managedFields', value: kept }], object];
+
+  async function written(live: KubeObject, invalid?: string) {
+    const patch = vi.fn(async (_path: string, _type: string, _body: unknown) => ({ metadata: { managedFields } }));
+    if (invalid) patch.mockRejectedValueOnce(new KubeError('Invalid', 422, invalid));
+    const api = { patch, get: async () => live } as unknown as KubeApi;
+    await carryOut({ api } as Hands, RESOURCES.Workload, object, [{ do: 'apply', resource: RESOURCES.Deployment, object, live }], async () => undefined);
+    return patch.mock.calls.map(([, , body]) => body);
+  }
+
+  it.each([
+    ['a former one', former.metadata.annotations ?? {}],
+    ['one from before an upgrade', {}],
+  ])('is put back whole after kubectl rollout undo to %s', async (_which, annotations) => {
+    expect(await written({ metadata: { ...object.metadata, annotations } })).toEqual(whole);
+  });
+
+  it.each([
+    ['somebody has changed it', object],
+    ['the Workload has changed', former],
+    ['the operator was upgraded', { metadata: { name: 'web' } }],
+  ])('keeps what others have added when %s', async (_when, live) => expect(await written(live)).toEqual([object]));
+
+  it('is put back whole where it is invalid with what others have written, and for nothing else that is', async () => {
+    expect(await written(object, 'spec.template.spec.containers[0].readinessProbe.tcpSocket: Forbidden: may not specify more than 1 handler type')).toEqual([object, ...whole]);
+    await expect(written(object, 'denied request: too many replicas')).rejects.toThrow('too many replicas');
+  });
 });

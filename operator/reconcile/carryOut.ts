@@ -8,6 +8,7 @@ import { RESOURCES, type KubeObject, type ResourceType } from '../../kube/kubeOb
 import { serverSideApply } from '../../kube/serverSideApply.js';
 import { actionOf } from './childDeed.js';
 import type { ChildStep, Outcome, Step } from './plan.js';
+import { isRolledBack, replaceTemplate } from './wholeTemplate.js';
 
 export interface Hands {
   api: KubeApi;
@@ -45,10 +46,11 @@ async function applyChild({ api }: Hands, resource: ResourceType, object: KubeOb
     });
     const isOurs = metadata.ownerReferences?.some(({ uid }) => uid === ownerReferences[0]?.uid);
     if (!isOurs) throw new KubeError('NameTaken', error.status, othersOwn(resource.kind, object.metadata), { cause: error });
-    if (resource !== RESOURCES.Job) throw error;
-    throw new KubeError(error.code, error.status, `${error.message}; a Job's template cannot be changed: delete the Workload and make a new one`, {
-      cause: error,
-    });
+    if (resource === RESOURCES.Job) throw new KubeError(error.code, error.status, `${error.message}; a Job's template cannot be changed: delete the Workload and make a new one`, { cause: error });
+    if (!error.message.includes('spec.template')) throw error;
+    // It may be invalid only with what others have written, as a probe of another kind.
+    await replaceTemplate(api, object);
+    return serverSideApply<KubeObject>(api, resource, object);
   }
 }
 
@@ -70,6 +72,7 @@ async function carryOutStep(hands: Hands, step: Step, resource: ResourceType, ob
       outcome.released = true;
       return;
     case 'apply': {
+      if (step.live && step.resource === RESOURCES.Deployment && isRolledBack(step.live)) await replaceTemplate(hands.api, step.object);
       const now = await applyChild(hands, step.resource, step.object);
       outcome.applied.push(now);
       if (!step.live || step.live.metadata.generation !== now.metadata.generation) outcome.actions.push(actionOf(step));

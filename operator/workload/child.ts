@@ -1,6 +1,7 @@
 // The Deployment or Job that a Workload owns, as the operator wants it.
 import type { Workload } from '../../api/index.js';
-import { API_VERSION, LABELS } from '../../api/labels.js';
+import { API_VERSION, LABELS, TEMPLATE_MARK } from '../../api/labels.js';
+import { hashOfJson } from '../../chain/client/hashOfJson.js';
 import { RESOURCES, type KubeObject, type ResourceType } from '../../kube/kubeObject.js';
 import { podTemplate } from './podTemplate.js';
 
@@ -13,13 +14,15 @@ export function wantedChild(workload: Workload): KubeObject & { spec: Record<str
   const { name, namespace, uid = '' } = workload.metadata;
   const { kind, replicas } = workload.spec;
   const template = podTemplate(workload);
+  const mark = kind === 'Deployment' ? { [TEMPLATE_MARK]: hashOfJson(template).slice(0, 16) } : undefined;
   return {
     apiVersion: RESOURCES[kind].apiVersion,
     kind,
     metadata: {
       name,
       namespace,
-      labels: { [LABELS.workload]: name },
+      labels: { [LABELS.workload]: name, ...mark },
+      ...(mark && { annotations: mark }),
       ownerReferences: [{ apiVersion: API_VERSION, kind: 'Workload', name, uid, controller: true, blockOwnerDeletion: true }],
     },
     spec:
