@@ -10,7 +10,8 @@ import { DAY, GovernedChain, governedGenesis } from '../chain/ledger/testing/gov
 import { ReadyChain } from '../chain/ledger/testing/readyChain.js';
 import { agreementDeploy, clusterPut, nodeCommit, nodeReport, podFacts, rulePut } from '../chain/ledger/testing/samplePayloads.js';
 import { TestChain } from '../chain/ledger/testing/testChain.js';
-import type { Genesis, Payloads } from '../chain/types.js';
+import { testGenesis } from '../chain/ledger/testing/testGenesis.js';
+import { stateKeys, type Genesis, type NodeRecord, type Payloads } from '../chain/types.js';
 import { createInformers } from './informers.js';
 import { PodBooks } from './ledger/podBooks.js';
 import { Operator } from './operator.js';
@@ -233,6 +234,29 @@ it('closes the flows of pods whose namespace it hears of after them, and makes i
   await vi.waitFor(() => expect(written).toContainEqual(expect.stringContaining('/deployments/')), 5_000);
   await operator.stop();
 });
+
+it('reports what a pod of others holds of its node when that is resized in place', async () => {
+  const ledger = new ReadyChain({}, testGenesis({ protocol: 2 }));
+  const client = new MemoryChain(ledger);
+  const node = { metadata: { name: 'eu-1', uid: 'n', resourceVersion: '1' }, status: { conditions: [{ type: 'Ready', status: 'True' }] } };
+  const asking = (memory: string) => ({ metadata: { namespace: 'free', name: 'cache', uid: 'c', resourceVersion: memory }, spec: { nodeName: 'eu-1', containers: [{ name: 'main', resources: { requests: { memory } } }] } });
+  let tell: (line: unknown) => void = () => undefined;
+  const watch: KubeApi['watch'] = (path, _query, onLine) => {
+    if (path === RESOURCES.Pod.collection) tell = onLine;
+    return new Promise(() => undefined);
+  };
+  const api = { ...clusterOf({ [RESOURCES.Node.collection]: node, [RESOURCES.Pod.collection]: asking('1000') }), watch, patch: async () => node } as KubeApi;
+  const [logger, metrics] = [silentLogger(), createMetrics()];
+  const operator = new Operator({ api, client, genesis: ledger.genesis, logger, metrics, informers: createInformers(api, logger, metrics), books: new PodBooks(client, logger), identity: 'one' });
+  const held = async () => (await client.getState<NodeRecord>(stateKeys.node('eu-1'))).value?.others?.memoryBytes;
+  await operator.start();
+  await vi.waitFor(async () => expect(await held()).toBe(1_000), 5_000);
+  // The pass that the pod's coming called for.
+  await new Promise((resolve) => setTimeout(resolve, 6_000));
+  tell({ type: 'MODIFIED', object: asking('2000') });
+  await vi.waitFor(async () => expect(await held()).toBe(2_000), 10_000);
+  await operator.stop();
+}, 60_000);
 
 it('tells, while it leads, when the agreement of an admitted pod ends', async () => {
   const ledger = new ReadyChain();

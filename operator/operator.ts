@@ -25,6 +25,7 @@ import { groupOf } from './ledger/decisionBook.js';
 import type { NodeAccounts } from './ledger/nodeAccounts.js';
 import type { PodBooks } from './ledger/podBooks.js';
 import { reportOf } from './node/decide.js';
+import { heldByOthers } from './node/heldByOthers.js';
 import { LostNodes } from './node/lostNodes.js';
 import { ServiceTable } from './resolver/serviceTable.js';
 import { UsageSampler } from './metering/usageSampler.js';
@@ -68,7 +69,9 @@ function podMatters(old: Pod, pod: Pod): boolean {
     old.spec.nodeName !== pod.spec.nodeName ||
     old.status?.phase !== pod.status?.phase ||
     old.metadata.deletionTimestamp !== pod.metadata.deletionTimestamp ||
-    !isDeepStrictEqual(old.spec.schedulingGates, pod.spec.schedulingGates)
+    !isDeepStrictEqual(old.spec.schedulingGates, pod.spec.schedulingGates) ||
+    // Where nothing is enforced, it can be resized in place.
+    !isDeepStrictEqual(heldByOthers([old], []), heldByOthers([pod], []))
   );
 }
 
