@@ -91,6 +91,7 @@ export const RESOURCES = {
   Service: resourceType('v1', 'Service', 'services', true),
   Secret: resourceType('v1', 'Secret', 'secrets', true),
   Namespace: resourceType('v1', 'Namespace', 'namespaces', false),
+  LimitRange: resourceType('v1', 'LimitRange', 'limitranges', true),
   Deployment: resourceType('apps/v1', 'Deployment', 'deployments', true),
   ReplicaSet: resourceType('apps/v1', 'ReplicaSet', 'replicasets', true),
   Job: resourceType('batch/v1', 'Job', 'jobs', true),

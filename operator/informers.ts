@@ -7,6 +7,7 @@ import { OUR_SLICES, serviceOfSlice, type EndpointSlice } from './mesh/endpointS
 import { Informer } from '../kube/informer.js';
 import type { KubeApi } from '../kube/kubeApi.js';
 import { RESOURCES, type Deployment, type Job, type KubeObject, type Node, type Pod, type Service } from '../kube/kubeObject.js';
+import type { LimitRangeLike } from '../policy/pod/limitRanges.js';
 import type { PersistentVolume } from './scheduler/readyVolumes.js';
 import type { Logger } from './runtime/logger.js';
 import type { OperatorMetrics } from './runtime/metrics.js';
@@ -40,6 +41,7 @@ export function createInformers(api: KubeApi, logger: Logger, metrics: OperatorM
     disputes: informer<Dispute>(RESOURCES.Dispute),
     workloads: informer<Workload>(RESOURCES.Workload),
     namespaces: informer<KubeObject>(RESOURCES.Namespace),
+    limitRanges: informer<KubeObject & LimitRangeLike>(RESOURCES.LimitRange, { indexBy: namespaceOf }),
     nodes: informer<Node>(RESOURCES.Node),
     volumes: informer<PersistentVolume>(RESOURCES.PersistentVolume),
     deployments: informer<Deployment>(RESOURCES.Deployment, owned),

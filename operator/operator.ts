@@ -1,5 +1,4 @@
 // The operator: watches the cluster and the chain, and turns every change of either into keys for its controllers.
-import type { Workload } from '../api/index.js';
 import type { ChainClient } from '../chain/client/types.js';
 import { stateKeys, type Genesis, type NodeRecord } from '../chain/types.js';
 import { protocolOf } from '../policy/types.js';
@@ -192,7 +191,7 @@ export class Operator {
   }
 
   #followCluster(): void {
-    const { pods, deployments, jobs, nodes, namespaces, workloads, networkPolicies, othersNetworkPolicies, services, encClusters } = this.#informers;
+    const { pods, deployments, jobs, nodes, namespaces, limitRanges, workloads, networkPolicies, othersNetworkPolicies, services, encClusters } = this.#informers;
     const { scheduler, nodes: nodeController, isOthers, partChanged } = this.#controllers;
     pods.onChange((change) => {
       const { uid } = change.object.metadata;
@@ -209,11 +208,14 @@ export class Operator {
       if (change.type !== 'updated' || !isDeepStrictEqual(wholeReport(change.old), wholeReport(change.object)))
         nodeController.queue.add(change.object.metadata.name);
     });
+    const addWorkloadsIn = (namespace: string | undefined) => {
+      for (const workload of workloads.list()) if (workload.metadata.namespace === namespace) this.#controllers.workloads.controller.queue.add(keyOf(workload));
+    };
+    limitRanges.onChange(({ object }) => addWorkloadsIn(object.metadata.namespace));
     namespaces.onChange((change) => {
       const { name, labels } = change.object.metadata;
       if (change.type === 'deleted' || (change.type === 'updated' && isDeepStrictEqual(change.old.metadata.labels, labels))) return;
-      const inside = ({ metadata: { namespace } }: Workload) => namespace === name;
-      for (const workload of workloads.list().filter(inside)) this.#controllers.workloads.controller.queue.add(keyOf(workload));
+      addWorkloadsIn(name);
       // Of what is in a new one it may have been heard first, when nothing was enforced there yet.
       if (change.type === 'updated' || this.#running.inNamespace(name).length > 0) this.#watch.namespace(name);
     });

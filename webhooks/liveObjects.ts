@@ -1,15 +1,17 @@
-// Objects by their names, for requests that carry no more than that.
+// Objects that a request does not carry: those that it only names, and the LimitRanges of its namespace.
 import type { KubeApi } from '../kube/kubeApi.js';
-import { RESOURCES } from '../kube/kubeObject.js';
+import { RESOURCES, within, type KubeList } from '../kube/kubeObject.js';
+import type { LimitRangeLike } from '../policy/pod/limitRanges.js';
 import type { KubeObject } from './admission/review.js';
 import type { CheckContext } from './checks/check.js';
 import { orNothing } from './ownObjects.js';
 
 /** Asked live: another of the same name may have come since. */
-export function liveObjects(api: KubeApi): Pick<CheckContext, 'pod' | 'workload'> {
+export function liveObjects(api: KubeApi): Pick<CheckContext, 'pod' | 'workload' | 'limitRanges'> {
   const live = (kind: 'Pod' | 'Workload', namespace: string, name: string) => orNothing(404, api.get<KubeObject>(RESOURCES[kind].path(name, namespace)));
   return {
     pod: (namespace, name) => live('Pod', namespace, name),
     workload: (namespace, name) => live('Workload', namespace, name),
+    limitRanges: async (namespace) => (await api.get<KubeList<LimitRangeLike>>(within(namespace, RESOURCES.LimitRange).collection)).items,
   };
 }

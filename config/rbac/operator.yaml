@@ -30,6 +30,9 @@ rules:
   - apiGroups: [batch]
     resources: [jobs]
     verbs: [get, list, watch, create, patch, delete]
+  - apiGroups: ['']
+    resources: [limitranges]
+    verbs: [list, watch] # what its pods will be given, for what its status says of policies
   # Scheduling.
   - apiGroups: ['']
     resources: [pods]

@@ -1,4 +1,4 @@
-# What the webhook server may do: read namespaces' labels and pods, keep its own two configurations, and the openings of personal names.
+# What the webhook server may do: read namespaces' labels, LimitRanges and pods, keep its own two configurations, and the openings of personal names.
 apiVersion: v1
 kind: Namespace
 metadata: { name: enc-personal }
@@ -20,6 +20,9 @@ rules:
   - apiGroups: [enc.metanode.io]
     resources: [workloads]
     verbs: [get] # which Workload is scaled
+  - apiGroups: ['']
+    resources: [limitranges]
+    verbs: [list] # what a Workload's pods will be given
   - apiGroups: [admissionregistration.k8s.io]
     resources: [mutatingwebhookconfigurations, validatingwebhookconfigurations]
     verbs: [create, list, watch] # cannot be limited by name

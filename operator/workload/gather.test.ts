@@ -3,7 +3,7 @@ import { expect, it, vi } from 'vitest';
 import { LABELS } from '../../api/labels.js';
 import { sample } from '../../api/testing/samples.js';
 import type { ChainClient } from '../../chain/client/types.js';
-import { anAgreement, aPolicySet } from '../../policy/testing/builders.js';
+import { anAgreement, aPolicy, aPolicySet, aRule } from '../../policy/testing/builders.js';
 import { DecisionBook } from '../ledger/decisionBook.js';
 import { silentLogger } from '../testing/silentLogger.js';
 import { AppliedChildren, gather, type WorkloadSources } from './gather.js';
@@ -18,7 +18,25 @@ it.each([
   const sources = {
     client: { getState: async () => ({ value: undefined }), policySet: () => aPolicySet({ agreements: [anAgreement('payments')] }) },
     namespaces: { get: () => ({ metadata: { labels: { [LABELS.enforced]: 'true' } } }) },
-    deployments: none, jobs: none, pods: none, decisions: { of: () => [] }, applied: new AppliedChildren(), now: () => Date.parse(time),
+    limitRanges: none, deployments: none, jobs: none, pods: none, decisions: { of: () => [] }, applied: new AppliedChildren(), now: () => Date.parse(time),
+  } as unknown as WorkloadSources;
+  expect((await gather(sources, object, () => undefined)).preview).toMatchObject({ decision });
+});
+
+it.each([
+  ['refuse', 'elsewhere'],
+  ['allow', 'shop'],
+])('%s for limits that a LimitRange of namespace %s gives', async (decision, namespace) => {
+  const object = sample('Workload');
+  object.metadata.namespace = 'shop';
+  object.spec.template.spec = { containers: [{ name: 'main', image: 'demo:1' }] };
+  const policies = [aPolicy('limits', { rules: [aRule({ requirement: { expression: 'pod.containers.all(c, c.memoryLimitBytes > 0)' } })] })];
+  const none = { get: () => undefined, byIndex: () => [] };
+  const sources = {
+    client: { getState: async () => ({ value: undefined }), policySet: () => aPolicySet({ policies }) },
+    namespaces: { get: () => ({ metadata: { labels: { [LABELS.enforced]: 'true' } } }) },
+    limitRanges: { byIndex: (asked: string) => (asked === namespace ? [{ spec: { limits: [{ type: 'Container', default: { memory: '1Gi' } }] } }] : []) },
+    deployments: none, jobs: none, pods: none, decisions: { of: () => [] }, applied: new AppliedChildren(), now: () => 0,
   } as unknown as WorkloadSources;
   expect((await gather(sources, object, () => undefined)).preview).toMatchObject({ decision });
 });
@@ -28,10 +46,10 @@ it('shows the receipts of placements again that its status has, as after a chang
   const shown = { pod: 'web-0', uid: 'u', node: 'eu-1', height: 7, receiptId: 'r' };
   object.status = { decisions: [shown] };
   const client = { getState: async () => ({ value: { targetNode: 'eu-1', height: 7 } }), policySet: () => aPolicySet({}), receiptsFor: vi.fn() };
-  const none = { get: () => undefined };
+  const none = { get: () => undefined, byIndex: () => [] };
   const pods = { byIndex: () => [{ metadata: { name: 'web-0', namespace: 'payments', uid: 'u' }, spec: { nodeName: 'eu-1' } }] };
   const decisions = new DecisionBook(client as unknown as ChainClient, silentLogger());
-  const sources = { client, namespaces: none, deployments: none, jobs: none, pods, decisions, applied: new AppliedChildren(), now: () => 0 } as unknown as WorkloadSources;
+  const sources = { client, namespaces: none, limitRanges: none, deployments: none, jobs: none, pods, decisions, applied: new AppliedChildren(), now: () => 0 } as unknown as WorkloadSources;
   expect((await gather(sources, object, () => undefined)).decisions).toEqual([shown]);
   expect(client.receiptsFor).not.toHaveBeenCalled();
 });

@@ -3,6 +3,7 @@ import type { Workload, WorkloadDecision } from '../../api/index.js';
 import type { ChainClient } from '../../chain/client/types.js';
 import { hashOfJson } from '../../chain/client/hashOfJson.js';
 import { stateKeys, type WorkloadRecord, type WorkloadRegistration } from '../../chain/types.js';
+import type { LimitRangeLike } from '../../policy/pod/limitRanges.js';
 import type { Verdict } from '../../policy/types.js';
 import type { DecisionBook } from '../ledger/decisionBook.js';
 import type { Refused } from '../ledger/refusalMemory.js';
@@ -36,6 +37,8 @@ export interface SeenWorkload {
 export interface WorkloadSources {
   client: ChainClient;
   namespaces: Informer<KubeObject>;
+  /** Indexed by namespace. */
+  limitRanges: Informer<KubeObject & LimitRangeLike>;
   deployments: Informer<Deployment>;
   jobs: Informer<Job>;
   /** Indexed by namespace/workload. */
@@ -80,7 +83,7 @@ export function registrationOf(object: Workload): WorkloadRegistration {
 }
 
 export async function gather(
-  { client, namespaces, deployments, jobs, pods, decisions, applied, now }: WorkloadSources,
+  { client, namespaces, limitRanges, deployments, jobs, pods, decisions, applied, now }: WorkloadSources,
   object: Workload,
   refused: (policyHeight: number) => Refused | undefined,
   minHeight?: number,
@@ -102,6 +105,6 @@ export async function gather(
     childIsApplied: child !== undefined && applied.has(object, child),
     pods: own,
     decisions: await decisions.of(own, object.status?.decisions ?? [], MAX_DECISIONS),
-    preview: previewVerdict(set, object, namespaces.get(namespace)?.metadata.labels ?? {}, now()),
+    preview: previewVerdict(set, object, namespaces.get(namespace)?.metadata.labels ?? {}, limitRanges.byIndex(namespace), now()),
   };
 }

@@ -4,19 +4,20 @@ import { enforcingCluster } from '../../policy/enforcingCluster.js';
 import { evaluate } from '../../policy/evaluate.js';
 import { asCreated } from '../../policy/pod/asCreated.js';
 import { dataFactsFrom } from '../../policy/pod/dataFacts.js';
+import { withLimitRanges, type LimitRangeLike } from '../../policy/pod/limitRanges.js';
 import { creationGuards } from '../../policy/pod/podGuards.js';
 import { readPod } from '../../policy/pod/readPod.js';
 import type { PolicySet, Verdict } from '../../policy/types.js';
 import { podTemplate } from './podTemplate.js';
 
 /** Null where no EncCluster enforces the namespace. `now` in ms: agreements and time windows depend on it. */
-export function previewVerdict(set: PolicySet, workload: Workload, namespaceLabels: Record<string, string>, now: number): Verdict | null {
+export function previewVerdict(set: PolicySet, workload: Workload, namespaceLabels: Record<string, string>, ranges: readonly LimitRangeLike[], now: number): Verdict | null {
   const { name, namespace, uid = '' } = workload.metadata;
   const facts = { name: namespace, labels: namespaceLabels };
   const cluster = enforcingCluster(set, facts);
   if (cluster === null) return null;
   const { metadata, spec } = podTemplate(workload);
-  const pod = asCreated({ metadata: { ...metadata, namespace, name }, spec });
+  const pod = asCreated({ metadata: { ...metadata, namespace, name }, spec: withLimitRanges(spec, ranges) });
   const { data, guards } = dataFactsFrom(pod);
   const read = readPod(pod);
   return evaluate(set, {

@@ -1,5 +1,6 @@
 // What a check is: it gathers the recorded facts of one request, or says that the request is not its concern.
 import type { ChainClient } from '../../chain/client/types.js';
+import type { LimitRangeLike } from '../../policy/pod/limitRanges.js';
 import type { AdmissionFacts, Violation } from '../../policy/types.js';
 import { guard } from '../../policy/violation.js';
 import { cutText } from '../../receipts/write/buildStatement.js';
@@ -21,6 +22,7 @@ export interface CheckContext {
   /** Both as the API server has it now; undefined when there is none. */
   pod(namespace: string, name: string): Promise<AdmissionRequest['object'] | undefined>;
   workload(namespace: string, name: string): Promise<AdmissionRequest['object'] | undefined>;
+  limitRanges(namespace: string): Promise<LimitRangeLike[]>;
   /** Milliseconds since the epoch. */
   now(): number;
   /** User under which the operator writes status. */

@@ -4,6 +4,7 @@ import type { TrafficRuleSpec } from '../../api/index.js';
 import { sample } from '../../api/testing/samples.js';
 import { hashOfJson } from '../../chain/client/hashOfJson.js';
 import { evaluate } from '../../policy/evaluate.js';
+import { aPolicy, aRule } from '../../policy/testing/builders.js';
 import type { AdmissionRequest } from '../admission/review.js';
 import { clusterSpec, policySet, resourceRequest, sovereigntySpec, testContext, yellowSpec } from '../testing/samples.js';
 import { checkResource, checkStatus, warnOfMeaning } from './resource.js';
@@ -154,6 +155,15 @@ describe('checkResource', () => {
     const oldObject = resourceRequest('Workload', refused({ replicas: 10 })).object;
     const updated = async (changes: object) => (await asked(resourceRequest('Workload', refused(changes), { operation: 'UPDATE', oldObject })))?.decision;
     expect(await Promise.all([{ replicas: 5 }, { replicas: 0 }, { replicas: 11 }, { replicas: 5, operationType: 'Transfer' }].map(updated))).toEqual(['allow', 'allow', 'refuse', 'refuse']);
+  });
+
+  it('judges a Workload with the limits that the LimitRanges of its namespace give its pods', async () => {
+    const context = testContext();
+    context.client.policies = policySet({ policies: [aPolicy('limits', { rules: [aRule({ requirement: { expression: 'pod.containers.all(c, c.memoryLimitBytes > 0)' } })] })] });
+    const request = resourceRequest('Workload', ofPod({}));
+    expect(await asked(request, context)).toMatchObject({ decision: 'refuse' });
+    context.limitRanges = async (namespace) => (namespace === request.namespace ? [{ spec: { limits: [{ type: 'Container', default: { memory: '1Gi' } }] } }] : []);
+    expect(await asked(request, context)).toMatchObject({ decision: 'allow' });
   });
 
   it('takes members that are null for left out', async () => {

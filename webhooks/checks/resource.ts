@@ -19,6 +19,7 @@ import { idleRules } from '../../policy/idleRules.js';
 import { whyNotTaken } from '../../policy/missingApprovals.js';
 import { unknownParameters, validateApplied } from '../../policy/obligationParameters.js';
 import { asCreated } from '../../policy/pod/asCreated.js';
+import { withLimitRanges, type LimitRangeLike } from '../../policy/pod/limitRanges.js';
 import { creationGuards } from '../../policy/pod/podGuards.js';
 import type { PodLike } from '../../policy/pod/podLike.js';
 import { readPod } from '../../policy/pod/readPod.js';
@@ -87,9 +88,9 @@ function pinnedPolicyGuards(request: AdmissionRequest, context: CheckContext): V
 }
 
 /** The schema leaves a template's form open; whoever wrote a map where a list belongs learns it here. */
-function readTemplate(template: PodLike): Pick<AdmissionFacts, 'pod' | 'guards'> {
+function readTemplate(template: PodLike, ranges: readonly LimitRangeLike[]): Pick<AdmissionFacts, 'pod' | 'guards'> {
   try {
-    const pod = asCreated(template);
+    const pod = asCreated({ ...template, spec: withLimitRanges(template.spec ?? {}, ranges) });
     const guards = creationGuards(pod);
     const read = readPod(pod);
     return { pod: read.pod, guards: [...guards, ...read.guards] };
@@ -123,7 +124,7 @@ async function workloadQuestion(request: AdmissionRequest, context: CheckContext
   };
   const annotations = { ...template.metadata?.annotations, [ANNOTATIONS.agreements]: data.agreements.join(',') };
   const pod = { metadata: { labels, annotations }, spec: { ...template.spec, schedulerName: SCHEDULER_NAME } } as PodLike;
-  const read = readTemplate(pod);
+  const read = readTemplate(pod, await context.limitRanges(request.namespace));
   // It cannot be changed, and its namespace may pass to another cluster.
   const enforcing = request.oldObject ? undefined : enforcement.cluster;
   return { ...enforcement, data, pod: read.pod, guards: [...workloadGuards(context.client.policySet(), spec, context.now(), enforcing), ...read.guards] };

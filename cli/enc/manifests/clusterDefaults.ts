@@ -1,12 +1,8 @@
 // What the API server's admission plugins Priority and LimitRanger give a pod, from the PriorityClasses and LimitRanges among the manifests. Pure.
-import { withContainers } from '../../../policy/pod/asCreated.js';
-import type { ContainerLike, PodSpecLike } from '../../../policy/pod/podLike.js';
+import type { LimitRangeLike } from '../../../policy/pod/limitRanges.js';
+import type { PodSpecLike } from '../../../policy/pod/podLike.js';
 import { isKind, type Manifest } from './readManifests.js';
 
-type Amounts = Record<string, string | number>;
-interface LimitRangeSpec {
-  limits?: { type?: string; default?: Amounts; defaultRequest?: Amounts; max?: Amounts; min?: Amounts }[];
-}
 interface PriorityClass {
   metadata: { name: string };
   value?: number;
@@ -35,13 +31,4 @@ export function priorityOf({ priorityClassName: name }: PodSpecLike, { priorityC
   return Number.isSafeInteger(found?.value) ? found!.value : name ? undefined : 0;
 }
 
-export function withLimitRanges(spec: PodSpecLike, namespace: string, { limitRanges }: ClusterDefaults): PodSpecLike {
-  const items = limitRanges.filter(({ metadata }) => metadata.namespace === namespace).flatMap((range) => (range.spec as LimitRangeSpec | undefined)?.limits ?? []);
-  const filled = (container: ContainerLike): ContainerLike =>
-    items.filter(({ type }) => type === 'Container').reduce((given, item) => {
-      const { limits, requests } = given.resources ?? {};
-      const usual = { ...item.max, ...item.default };
-      return { ...given, resources: { limits: { ...usual, ...limits }, requests: { ...item.min, ...usual, ...item.defaultRequest, ...limits, ...requests } } };
-    }, container);
-  return withContainers(spec, filled);
-}
+export const limitRangesIn = (namespace: string, { limitRanges }: ClusterDefaults) => limitRanges.filter(({ metadata }) => metadata.namespace === namespace) as LimitRangeLike[];

@@ -5,6 +5,7 @@ import { enforcingCluster } from '../../../policy/enforcingCluster.js';
 import { asCreated } from '../../../policy/pod/asCreated.js';
 import { dataFactsFrom } from '../../../policy/pod/dataFacts.js';
 import { hostAccessGuards } from '../../../policy/pod/hostAccess.js';
+import { withLimitRanges } from '../../../policy/pod/limitRanges.js';
 import { creationGuards } from '../../../policy/pod/podGuards.js';
 import type { PodLike } from '../../../policy/pod/podLike.js';
 import { readPod } from '../../../policy/pod/readPod.js';
@@ -14,7 +15,7 @@ import { podTemplate } from '../../../operator/workload/podTemplate.js';
 import { operatorsMarks } from '../../../webhooks/checks/operatorsMarks.js';
 import { foreignCluster } from '../../../webhooks/checks/podIdentity.js';
 import { CliError } from '../../bpci/cliError.js';
-import { priorityOf, withLimitRanges, type ClusterDefaults } from './clusterDefaults.js';
+import { limitRangesIn, priorityOf, type ClusterDefaults } from './clusterDefaults.js';
 import { mustBeValid } from './policiesOf.js';
 import { isKind, mustHaveTextLabels, type Manifest } from './readManifests.js';
 import { withDefaults } from '../../../api/defaults.js';
@@ -137,7 +138,7 @@ function questionOf(manifest: Manifest, given: PodLike, { set, namespace: fallba
   }
   const { spec = {} } = given;
   const priority = priorityOf(spec, defaults);
-  const pod = admitted(manifest, { ...given, spec: { priority: priority ?? 0, ...withLimitRanges(spec, namespace, defaults) } }, cluster);
+  const pod = admitted(manifest, { ...given, spec: { priority: priority ?? 0, ...withLimitRanges(spec, limitRangesIn(namespace, defaults)) } }, cluster);
   const read = readPod(pod);
   const { data, guards } = dataFactsFrom(pod);
   const enforcing = set.clusters.length > 0 && known ? cluster : undefined;
