@@ -185,7 +185,7 @@ spec:
                   description: Why it is where it is, or why it is not running.
                   type: string
                   maxLength: 4096
-                replicas: { type: integer, format: int32, minimum: 0, description: Pods that exist. }
+                replicas: { type: integer, format: int32, minimum: 0, description: 'Pods that exist; of a Deployment, none that has ended or is being deleted.' }
                 selector: { type: string, maxLength: 512, description: 'Selects its pods, for HorizontalPodAutoscalers.' }
                 readyReplicas: { type: integer, format: int32, minimum: 0, description: Pods that are ready. }
                 nodes:

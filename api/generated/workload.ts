@@ -42,7 +42,7 @@ export interface WorkloadStatus {
   light?: Light;
   /** Why it is where it is, or why it is not running. */
   message?: string;
-  /** Pods that exist. */
+  /** Pods that exist; of a Deployment, none that has ended or is being deleted. */
   replicas?: number;
   /** Selects its pods, for HorizontalPodAutoscalers. */
   selector?: string;

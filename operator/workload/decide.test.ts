@@ -157,6 +157,11 @@ describe('AppliedChildren', () => {
 });
 
 describe('status', () => {
+  it('counts no pod of a Deployment that has ended or is being deleted', () => {
+    const pods = [ready, pod([]), { ...ready, status: { phase: 'Failed' } }, { ...ready, metadata: { ...ready.metadata, deletionTimestamp: 'now' } }];
+    expect(status(seen({ pods }))).toMatchObject({ replicas: 2, readyReplicas: 1 });
+    expect(status(seen({ kind: 'Job', pods }))).toMatchObject({ replicas: 4 });
+  });
   it('of one that is being deleted names a pod that it waits for, and the ledger only when all are gone', () => {
     const removed = (pods: Pod[]) => status(seen({ deleting: true, pods })).conditions.find(({ type }) => type === 'Removed');
     expect(removed([pod([])])).toMatchObject({ reason: 'PodsRemain', message: 'waiting for 1 pods to be gone, such as p: kubectl describe pod says what holds it' });

@@ -6,6 +6,7 @@ import { othersOwn } from '../reconcile/carryOut.js';
 import { registrationConditions } from '../reconcile/registration.js';
 import type { StatusPart } from '../reconcile/resourceReconciler.js';
 import { isReady, type Deployment, type Pod } from '../../kube/kubeObject.js';
+import { isOver } from '../scheduler/decide.js';
 import { NOT_ENFORCED, waitsFor } from './decide.js';
 import { MAX_DECISIONS, type SeenWorkload } from './gather.js';
 
@@ -77,14 +78,15 @@ function readiness(seen: SeenWorkload, ready: number): ConditionInput {
 
 export function status(seen: SeenWorkload): StatusPart<Workload> {
   const { object, record, refused, pods, decisions, preview } = seen;
-  const readyReplicas = pods.filter(isReady).length;
+  const counted = object.spec.kind === 'Job' ? pods : pods.filter((pod) => !isOver(pod) && pod.metadata.deletionTimestamp === undefined);
+  const readyReplicas = counted.filter(isReady).length;
   const [accepted, removed] = registrationConditions({ object, onLedger: record, refused }, '');
   const leaving = () => (pods.length === 0 ? removed! : { ...removed!, reason: 'PodsRemain', message: waitsFor(seen) });
   return {
     state: record?.uid === object.metadata.uid ? record!.state : 'Pending',
     ...(preview ? { light: preview.light } : {}),
     message: message(seen).slice(0, MAX_MESSAGE),
-    replicas: pods.length,
+    replicas: counted.length,
     selector: `${LABELS.workload}=${object.metadata.name}`,
     readyReplicas,
     nodes: [...new Set(decisions.map(({ node }) => node))].toSorted().slice(0, MAX_DECISIONS),
