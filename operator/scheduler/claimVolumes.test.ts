@@ -28,6 +28,7 @@ describe('where volumes can be used', () => {
     'persistentvolumeclaims/logs': { spec: { volumeName: 'pv-a' } },
     'persistentvolumeclaims/shared': { spec: { volumeName: 'nfs' } },
     'persistentvolumeclaims/later': { spec: { storageClassName: 'waits' } },
+    'persistentvolumeclaims/annotated': { metadata: { name: 'annotated', annotations: { 'volume.beta.kubernetes.io/storage-class': 'waits' } } },
     'persistentvolumeclaims/now': { spec: { storageClassName: 'immediate' } },
     'persistentvolumeclaims/by-hand': { spec: { storageClassName: '' } },
     'persistentvolumeclaims/choosy': { spec: { storageClassName: 'waits', selector: { matchExpressions: [{ key: 'a', operator: 'NotIn', values: Array<string>(129).fill('b') }] } } },
@@ -46,6 +47,7 @@ describe('where volumes can be used', () => {
     ['two of one zone', ['data', 'logs'], [heard('a')]],
     ['one that every node can use', ['shared'], []],
     ['one that is yet to be made', ['data', 'later'], [heard('a'), heard('b')]],
+    ['one whose class an annotation names', ['annotated'], [heard('b')]],
   ])('%s', async (_name, claims, expected) => expect(await asked(...claims)).toEqual(expected));
 
   it('costs one look for each claim, however many volumes name it, and none where there are more than any node attaches', async () => {
@@ -122,6 +124,12 @@ describe('volumes that were made beforehand', () => {
     ];
     expect(patch.mock.calls).toEqual([kept('right', 'data'), kept('large', 'logs')]);
     await expect(claimVolumes(api, podWith(claim('more')), 'eu-1', taken)).rejects.toMatchObject({ code: 'VolumePending', message: expect.stringMatching(/more finds no free PersistentVolume of StorageClass local on node eu-1/) as string });
+  });
+
+  it('are of the class that their annotation names, whatever their spec says', async () => {
+    const annotated = (node: string, named: string, storageClassName: string) => ({ ...disk(node, node), metadata: { name: node, annotations: { 'volume.beta.kubernetes.io/storage-class': named } }, spec: { ...disk(node, node).spec, storageClassName } });
+    const { api } = stand(annotated('eu-1', 'other', 'local'), annotated('eu-2', 'local', 'other'));
+    expect(await volumeNodes(api, podWith(claim('data')), new Map())).toEqual([on('eu-2').required.nodeSelectorTerms]);
   });
 
   const forData = { namespace: 'payments', name: 'data' };

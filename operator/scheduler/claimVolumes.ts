@@ -7,7 +7,7 @@ import type { KubeApi } from '../../kube/kubeApi.js';
 import { isKubeError } from '../../kube/kubeError.js';
 import { RESOURCES, type KubeObject, type Pod, type ResourceType } from '../../kube/kubeObject.js';
 import type { ClaimUsers } from './claimUsers.js';
-import { isReachedFrom, NO_PROVISIONER, nodesWithAll, shareOut, termsOfVolume, volumesFor, type Claim, type Given, type PersistentVolume, type Taken } from './readyVolumes.js';
+import { classNameOf, isReachedFrom, NO_PROVISIONER, nodesWithAll, shareOut, termsOfVolume, volumesFor, type Claim, type Given, type PersistentVolume, type Taken } from './readyVolumes.js';
 import { VolumePending, volumesOf } from './volumePending.js';
 
 /** Only its provisioner takes it off again: the volume may be under way. */
@@ -38,11 +38,15 @@ function claimsOf(of: Pod): Map<string, string | undefined> {
 /** Of one pod, which is more than any node attaches: each is read one after the other, and a thousand pods with hundreds would keep everybody's waiting. */
 const MOST_CLAIMS = 128;
 
-const classOf = async (api: Pick<KubeApi, 'get'>, { spec: { storageClassName } = {} }: Claim): Promise<StorageClass | undefined> =>
-  storageClassName ? api.get<StorageClass>(RESOURCES.StorageClass.path(storageClassName)) : undefined;
+async function classOf(api: Pick<KubeApi, 'get'>, claim: Claim): Promise<StorageClass | undefined> {
+  const name = classNameOf(claim);
+  return name ? api.get<StorageClass>(RESOURCES.StorageClass.path(name)) : undefined;
+}
 
-const noneFree = ({ metadata: { name, namespace }, spec }: Claim, where: string): VolumePending =>
-  new VolumePending(`PersistentVolumeClaim ${name} finds no free PersistentVolume of StorageClass ${spec?.storageClassName}${where} that suits it: kubectl describe pvc ${name} -n ${namespace} says what it asks for`);
+function noneFree(claim: Claim, where: string): VolumePending {
+  const { name, namespace } = claim.metadata;
+  return new VolumePending(`PersistentVolumeClaim ${name} finds no free PersistentVolume of StorageClass ${classNameOf(claim)}${where} that suits it: kubectl describe pvc ${name} -n ${namespace} says what it asks for`);
+}
 
 /** Rejects with VolumePending while it is not there, or is on its way out: bound before, the pod would wait for its volume for ever, and a claim that it uses never goes. */
 async function claimAt(api: Pick<KubeApi, 'get'>, path: string, madeFor: string | undefined): Promise<Claim> {
@@ -89,8 +93,8 @@ async function termsOf(api: Pick<KubeApi, 'get'>, claim: Claim): Promise<NodeTer
 /** The nodes of each volume that names its claim; for each StorageClass, those that have a volume for each of its other claims. Rejects with VolumePending where none has. */
 async function readyNodes(api: Pick<KubeApi, 'get'>, claims: readonly Claim[], taken: Taken): Promise<NodeTerms[]> {
   const { kept, open, free } = await volumesFor(api, claims);
-  const ofClasses = [...new Set(open.map(({ spec }) => spec?.storageClassName))].map((name) => {
-    const ofClass = open.filter(({ spec }) => spec?.storageClassName === name);
+  const ofClasses = [...new Set(open.map(classNameOf))].map((name) => {
+    const ofClass = open.filter((claim) => classNameOf(claim) === name);
     const terms = nodesWithAll(ofClass, free, taken);
     if (terms) return terms;
     const all = shareOut(ofClass, free, taken);

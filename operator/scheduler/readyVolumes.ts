@@ -34,6 +34,9 @@ export interface Taken {
   set(volume: string, claimUid: string): unknown;
 }
 
+/** The annotation is older than the field, and Kubernetes still prefers it. */
+export const classNameOf = ({ metadata, spec }: Claim | PersistentVolume): string | undefined => metadata.annotations?.['volume.beta.kubernetes.io/storage-class'] ?? spec?.storageClassName;
+
 /** File systems without a limit of their own say any size, as JuiceFS 10Pi: one of them must not hold up who wants another volume. */
 function bytesOf(storage = '0', tooLarge = LARGEST_QUANTITY): number {
   try {
@@ -53,7 +56,7 @@ function fits(volume: PersistentVolume, claim: Claim): boolean {
 }
 
 const suits = (volume: PersistentVolume, claim: Claim): boolean =>
-  volume.spec?.storageClassName === claim.spec?.storageClassName && fits(volume, claim) && selects(claim.spec?.selector, volume.metadata.labels ?? {});
+  classNameOf(volume) === classNameOf(claim) && fits(volume, claim) && selects(claim.spec?.selector, volume.metadata.labels ?? {});
 
 /** Kubernetes binds the two, whatever their classes and labels. With another uid, it was a former claim's of that name. */
 function isKeptFor(volume: PersistentVolume, claim: Claim): boolean {
