@@ -90,6 +90,11 @@ it.each([[true, ['view', 'edit']], [false, []]])('with rbac.aggregate=%s, adds t
   expect([...stdout.matchAll(/aggregate-to-(\w+): 'true'/g)].map(([, role]) => role)).toEqual(roles);
 });
 
+it('keeps the volumes of every program, also of replicas that are scaled away', async () => {
+  const { stdout } = await template(chart);
+  expect(stdout.match(/whenDeleted: Retain, whenScaled: Retain/g)).toHaveLength(stdout.match(/volumeClaimTemplates:/g)!.length);
+});
+
 it('says what --reuse-values leaves out', async () => {
   expect((await template(chart, '--set', 'resolver=null')).stderr).toContain('--reset-then-reuse-values');
 });

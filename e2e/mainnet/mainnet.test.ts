@@ -277,10 +277,10 @@ describe('a mainnet that helm installed', () => {
     const cluster = await must(mainnet.kubectl, ['get', 'clusterroles,clusterrolebindings,validatingwebhookconfigurations,mutatingwebhookconfigurations,mutatingadmissionpolicies,mutatingadmissionpolicybindings', '-o', 'name']);
     expect(cluster.split('\n').filter((name) => /\/(?:mainnet-|enc-)/.test(name))).toEqual([]);
     const claims = (await getJson<{ items: { metadata: { name: string } }[] }>(mainnet.kubectl, ['pvc', '-n', NAMESPACE]))!.items;
-    // Also of the three that were members for a while; a relay's copy of the chain goes with it.
+    // Also of the three that were members for a while.
     const owners = claims.map(({ metadata }) => metadata.name.replace(/-\d+$/, ''));
     expect(owners.filter((name) => name === `data-${RELEASE}-validator`)).toHaveLength(7);
-    expect(new Set(owners)).toEqual(new Set(['validator', 'operator', 'webhooks', 'node-agent'].map((component) => `data-${RELEASE}-${component}`)));
+    expect(new Set(owners)).toEqual(new Set(['validator', 'relay', 'operator', 'webhooks', 'node-agent'].map((component) => `data-${RELEASE}-${component}`)));
     await must(mainnet.kubectl, ['delete', 'bisopolicies,trafficrules,agreements,encclusters', '--all', '--timeout=60s']);
     await must(mainnet.kubectl, ['delete', 'namespace', 'payments', '--timeout=110s']);
     await must(mainnet.kubectl, ['create', 'configmap', 'after', '-n', 'default']);

@@ -147,6 +147,20 @@ it('shows who is missing while the chain is halted, signed by a validator', asyn
   expect(said).toMatch(/missing +validator-1, (.|\n)*missing +validator-3, (.|\n)*stated by +validator-2 at .*, signature valid/);
 });
 
+it('with the genesis of another chain, says so and is never in sync', async () => {
+  const former = path.join(set.directory, 'former');
+  expect(bpci('init', '--data-dir', former, '--validator-set-size', '1', '--chain-id', set.genesis.chainId)).toMatchObject({ code: 0 });
+  const [api, metrics] = (await freePorts(2)).map(String);
+  const flags = ['--genesis', path.join(former, 'genesis.json'), '--data-dir', path.join(former, 'relay'), '--api-port', api!, '--metrics-port', metrics!];
+  const kept = spawn(process.execPath, [BPCI, 'relay', ...flags, '--from', set.endpoint(0)]);
+  onTestFinished(() => void kept.kill('SIGKILL'));
+  let log = '';
+  for (const stream of [kept.stdout, kept.stderr]) stream.on('data', (text: Buffer) => (log += text.toString()));
+  await until('it to leave its source', async () => log.includes('leaving a validator'));
+  expect(log).toMatch(/has another genesis than .*former\/relay/);
+  expect(await (await fetch(`http://127.0.0.1:${api}/v1/status`)).json()).toMatchObject({ syncing: true });
+});
+
 it.each([
   [['--genesis', '/nowhere.json', '--from', 'http://127.0.0.1:1'], /nowhere\.json cannot be read/],
   [['--genesis', 'x', '--from', 'nonsense'], /nonsense/],

@@ -12,10 +12,12 @@ import { faulty } from '../../../receipts/quorum.js';
 import type { SetStep } from '../../../receipts/types.js';
 import { finalisedBlock, statusAnswer } from '../../client/answers.js';
 import { BlockSources } from '../../client/blockSources.js';
+import { ChainError } from '../../client/chainError.js';
 import { EndpointPool, type Endpoint } from '../../client/endpointPool.js';
 import { followEvents } from '../../client/eventStream.js';
 import { DEFAULT_TIMING } from '../../client/timing.js';
 import { TransportError } from '../../client/transport.js';
+import { genesisHash } from '../../ledger/genesis.js';
 import type { FinalisedBlock, Genesis } from '../../types.js';
 import type { ApiContext, NodeStatus } from '../api/context.js';
 import { apiListener, closeServer, listen } from '../api/server.js';
@@ -184,6 +186,15 @@ export class Relay {
     });
   }
 
+  /** A chain that was made anew may have the name of this one. Not fatal: the source may lie, and what is here can still be exported. */
+  async #mustHaveSameGenesis({ transport }: Endpoint): Promise<void> {
+    const { genesis, dataDir } = this.config;
+    const { status, body } = await transport.request({ path: '/v1/genesis', timeoutMs: DEFAULT_TIMING.requestMs, signal: this.#stopped.signal });
+    if (status !== 200 || genesisHash(body as Genesis) === genesisHash(genesis)) return;
+    const cure = 'if the chain was made anew, export the former one and begin on an empty directory or volume (docs/operations/README.md#uninstall)';
+    throw new ChainError('BadConfiguration', `it has another genesis than the chain in ${dataDir}; ${cure}`);
+  }
+
   /** What one that is honest says at least, as far as so many answer. Rejects with TransportError when nobody does. */
   async #heightOfOthers(): Promise<number> {
     const ask = async ({ transport }: Endpoint) => statusAnswer((await transport.request({ path: '/v1/status', timeoutMs: DEFAULT_TIMING.requestMs, signal: this.#stopped.signal })).body, 'status').height;
@@ -201,6 +212,7 @@ export class Relay {
       const before = this.#chain.height;
       try {
         if (sayPruned >= this.#enough && this.#givesUpOnNext() && (await this.#install(this.#chain.height))) return this.hooks.restart();
+        if (this.#aim === undefined) await this.#mustHaveSameGenesis(endpoint);
         this.#aim ??= await this.#heightOfOthers();
         await this.#follow(endpoint);
         sayPruned = 0;

@@ -14,7 +14,8 @@ spec:
   replicas: {{ .Values.relays.replicas }}
   serviceName: {{ $name }}-relays
   podManagementPolicy: Parallel
-  persistentVolumeClaimRetentionPolicy: { whenDeleted: Delete, whenScaled: Delete }
+  # With validators.retainBlocks, only they have the chain from block 1 on.
+  persistentVolumeClaimRetentionPolicy: { whenDeleted: Retain, whenScaled: Retain }
   selector:
     matchLabels: {{- include "mainnet.selector" $component | nindent 6 }}
   template:
