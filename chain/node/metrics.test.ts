@@ -1,5 +1,8 @@
 import { describe, expect, it } from 'vitest';
+import { terminate } from '../ledger/termination/termination.js';
+import { EconomyWorld } from '../ledger/testing/economyWorld.js';
 import type { NodeStatus } from './api/context.js';
+import type { LedgerHead } from './ledgerMetrics.js';
 import { NodeMetrics } from './metrics.js';
 
 const validator = (address: string, connected: boolean) => ({ index: 0, address, connected, lastHeight: null });
@@ -45,5 +48,23 @@ describe('NodeMetrics', () => {
     const [free, size] = ['free', 'size'].map((what) => Number(new RegExp(`^bpci_volume_${what}_bytes (\\d+)$`, 'm').exec(text)![1]));
     expect(size).toBeGreaterThan(1_000_000);
     expect(free).toBeLessThanOrEqual(size!);
+  });
+});
+
+describe('of the ledger', () => {
+  const linesOf = (world: EconomyWorld, prefix: string, now = status(0, [])) => {
+    const metrics = new NodeMetrics(() => now, () => '.', () => ({ ...world, header: world.block }) as unknown as LedgerHead);
+    return async () => (await metrics.text()).split('\n').filter((line) => line.startsWith(prefix));
+  };
+
+  it('tells when the cluster ends, but not while it catches up with what is past', async () => {
+    const world = new EconomyWorld();
+    const lines = linesOf(world, 'bpci_cluster_end');
+    expect(await lines()).toEqual([]);
+    for (const cause of ['voluntary', 'securityBreach'] as const) {
+      const { at } = terminate(world.state, world.block, { cause, reason: 'a test' });
+      expect(await lines()).toEqual([`bpci_cluster_end_timestamp_seconds{cause="${cause}"} ${at / 1_000}`]);
+    }
+    expect(await linesOf(world, 'bpci_cluster_end', { ...status(0, []), syncing: true })()).toEqual([]);
   });
 });

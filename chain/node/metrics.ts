@@ -6,6 +6,7 @@ import { Counter, Gauge, Histogram, Registry } from 'prom-client';
 import { createHealthServer } from '../../api/healthServer.js';
 import type { EvidenceKind } from '../consensus/types.js';
 import type { NodeStatus } from './api/context.js';
+import { LedgerMetrics, type LedgerHead } from './ledgerMetrics.js';
 import { whyNotReady } from './nodeStatus.js';
 import { openPort, type Port } from './openPort.js';
 
@@ -25,6 +26,7 @@ export class NodeMetrics {
   readonly #volumeSize = this.#gauge('bpci_volume_size_bytes', 'Size of the file system where the chain is kept');
   readonly #missing = new Gauge({ name: 'bpci_validator_missing', help: '1 for each other validator of the set without a link to this one', labelNames: ['validator'], registers: [this.registry] });
   readonly #missingSince = new Gauge({ name: 'bpci_halt_missing_since_timestamp_seconds', help: 'While the chain is halted: when each missing validator was heard last', labelNames: ['validator'], registers: [this.registry] });
+  readonly #ledger = new LedgerMetrics(this.registry);
   readonly clockBehind = this.#gauge('bpci_clock_behind_seconds', 'How far this clock is behind those of most other validators; below 0: ahead');
   readonly blockLatency = new Histogram({
     name: 'bpci_block_latency_seconds',
@@ -49,23 +51,26 @@ export class NodeMetrics {
   readonly withheld = this.#counter('bpci_withheld_transactions_total', 'Transactions that a validator had and left out of its block, which had room', ['validator']);
   readonly evidence = this.#counter('bpci_evidence_total', 'Proofs of conflicting votes', ['kind']);
 
-  /** `folder`: where the chain is kept. */
+  /** `folder`: where the chain is kept. `head`: of a validator. */
   constructor(
     private readonly status: () => NodeStatus,
     private readonly folder: () => string,
+    private readonly head?: () => LedgerHead,
   ) {
     // Prometheus sees no increase in a series that begins with its first event.
     for (const kind of EVIDENCE) this.evidence.inc({ kind }, 0);
   }
 
   async text(): Promise<string> {
-    const { height, round, peersConnected, mempool, halted, index, validators } = this.status();
+    const { height, round, peersConnected, mempool, halted, index, validators, syncing } = this.status();
     this.#height.set(height);
     this.#round.set(round);
     this.#peers.set(peersConnected);
     this.#mempoolSize.set(mempool.size);
     this.#mempoolBytes.set(mempool.bytes);
     this.#halted.set(halted ? 1 : 0);
+    // What it catches up with is past.
+    this.#ledger.read(syncing ? undefined : this.head?.());
     this.#memory.set(process.memoryUsage.rss());
     const { used_heap_size: used, heap_size_limit: limit } = getHeapStatistics();
     this.#heap.set(used / limit);

@@ -70,7 +70,7 @@ export class Validator {
   readonly #pool = new Mempool();
   readonly #pace = new Pace(this.#pool, { work: () => this.#driver.work(), accepted: ({ id }) => this.#accepted(id) });
   readonly #listeners = new Set<(height: number) => void>();
-  readonly metrics = new NodeMetrics(() => this.status(), () => this.config.home);
+  readonly metrics = new NodeMetrics(() => this.status(), () => this.config.home, () => this.#chain);
   readonly #roster: Roster;
   readonly #condition: ToldCondition;
   #chain!: ChainState;

@@ -58,6 +58,7 @@ tests:
       - { series: 'enc_operator_agreement_expiry_seconds{pod="operator-0"}', values: 0x19 2500000x160 }
       - { series: 'enc_operator_agreement_expiry_seconds{pod="operator-1"}', values: 0x180 }
       - { series: bpci_heap_used_ratio, values: 0.5x19 0.7x160 }
+      - { series: 'bpci_cluster_end_timestamp_seconds{cause="consensusFailure"}', values: _x20 86400x160 }
       # Tried again once a minute.
       - { series: 'enc_operator_passes_total{controller="NetworkPolicy",result="Forbidden"}', values: _x20 1+0.5x160 }
     promql_expr_test:
@@ -68,6 +69,7 @@ tests:
           - { labels: '{alertname="ValidatorEvidence"}', value: 10 }
           - { labels: '{alertname="HiddenPod"}', value: 10 }
           - { labels: '{alertname="ConfigurationTampered"}', value: 10 }
+          - { labels: '{alertname="ClusterEnding"}', value: 10 }
           - { labels: '{alertname="ChainHalted"}', value: 10.5 }
           - { labels: '{alertname="OperatorMissing"}', value: 12 }
           - { labels: '{alertname="ReceiptsBehind"}', value: 12 }

@@ -40,6 +40,7 @@ const node = (region: string, ready: boolean): NodeRecord =>
 
 const status: EncStatus = {
   chain: { chainId: 'enc-test', height: 9, time: 0, policyHeight: 5 },
+  end: null,
   validators: viewsOf(['v0', 'v1', 'v2'], [answer(0), answer(1, { halted: { since: 1_000, missing: [] } })]),
   regions: byRegion([node('US', false), node('EU', true), node('EU', true)]),
   policies: ['sovereignty'],
@@ -62,6 +63,13 @@ describe('statusText', () => {
     ['nodes by region', /EU +2 +2 +1000m of 8000m +4\nUS +1 +0 +500m of 4000m +2/],
     ['resources', /Workload +shop\/cart +Running/],
   ])('shows %s', (_name, pattern) => expect(statusText(status)).toMatch(pattern));
+
+  it.each<[EncStatus['end'], string | undefined]>([
+    [null, undefined],
+    [{ state: 'Countdown', cause: 'insufficientNodes', at: 0 }, 'the cluster ends for good at 1970-01-01T00:00:00.000Z unless this stops: insufficientNodes'],
+    [{ state: 'Notice', cause: 'voluntary', at: 0 }, 'the cluster ends at 1970-01-01T00:00:00.000Z: voluntary'],
+    [{ state: 'Terminated', cause: 'voluntary', at: 0 }, 'the cluster ended at 1970-01-01T00:00:00.000Z, and places nothing any more: voluntary'],
+  ])('shows the end %j', (end, line) => expect(/^end +(.*)/m.exec(statusText({ ...status, end }))?.[1]).toBe(line));
 
   it('says why the cluster\'s part is missing', () => {
     expect(statusText({ ...status, withoutObject: [], resources: null, clusterFault: 'no kubeconfig was found' })).toMatch(/resources: no kubeconfig was found$/);

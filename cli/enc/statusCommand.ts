@@ -2,6 +2,9 @@
 import type { Command } from 'commander';
 import { API_VERSION, KINDS, PLURALS, type Kind } from '../../api/labels.js';
 import { validatorsAt } from '../../chain/client/validatorsAt.js';
+import { MemoryState } from '../../chain/ledger/memoryState.js';
+import { Overlay } from '../../chain/ledger/state.js';
+import { clusterEnd, END_KEYS, type ClusterEnd } from '../../chain/ledger/termination/clusterEnd.js';
 import type { NodeRecord } from '../../chain/types.js';
 import { isCurrent } from '../../policy/exceptions.js';
 import type { Named, PolicySet } from '../../policy/types.js';
@@ -21,6 +24,8 @@ interface Resource {
 }
 export interface EncStatus {
   chain: { chainId: string; height: number; time: number; policyHeight: number };
+  /** null: none is in sight. */
+  end: ClusterEnd | null;
   validators: ValidatorView[];
   regions: { region: string; nodes: number; ready: number; cpuMillis: number; cpuMillisAllocated: number; pods: number }[];
   policies: string[];
@@ -43,17 +48,21 @@ export function addStatusCommand(program: Command, print: Print): void {
   });
 }
 
-async function gather({ client, endpoints }: OpenChain, flags: CommonFlags): Promise<EncStatus> {
-  const [validators, nodes, cluster] = await Promise.all([
+async function gather({ client, endpoints, genesis }: OpenChain, flags: CommonFlags): Promise<EncStatus> {
+  const [validators, nodes, cluster, ending] = await Promise.all([
     validatorsAt(client, client.head().height + 1).then((names) => askValidators(endpoints, names)),
     client.listState<NodeRecord>('node/'),
     resourcesOf(flags),
+    Promise.all(END_KEYS.map(async (key) => ({ key, value: (await client.getState<object>(key)).value }))),
   ]);
   const set = client.policySet();
   const { policyHeight, policies, rules, agreements } = set;
   const { height, timestamp, chainId } = client.head();
+  const state = new Overlay(new MemoryState());
+  for (const { key, value } of ending) if (value) state.write(key, value);
   return {
     chain: { chainId, height, time: timestamp, policyHeight },
+    end: clusterEnd(state, genesis) ?? null,
     validators,
     regions: byRegion(nodes.map(({ value }) => value)),
     policies: policies.map(({ name }) => name),
@@ -129,13 +138,20 @@ function resourceOf(kind: string, { metadata, status = {} }: Listed['items'][num
 
 const listOr = (names: readonly string[], none: string) => (names.length === 0 ? none : names.join(', '));
 
-export function statusText({ chain, validators, regions, policies, rules, agreements, exceptions, withoutObject: strays, resources, clusterFault }: EncStatus): string {
+function endText({ state, cause, at }: ClusterEnd): string {
+  const time = timeOf(at);
+  const said = { Countdown: `ends for good at ${time} unless this stops`, Notice: `ends at ${time}`, Terminated: `ended at ${time}, and places nothing any more` };
+  return `the cluster ${said[state]}: ${cause}`;
+}
+
+export function statusText({ chain, end, validators, regions, policies, rules, agreements, exceptions, withoutObject: strays, resources, clusterFault }: EncStatus): string {
   const missing = validators.filter(({ state }) => state !== 'running');
   const halted = validators.find(({ haltedSince }) => haltedSince !== null)?.haltedSince;
   const inForce = agreements.filter(({ state }) => state === 'InForce').map(({ name }) => name);
   const ended = agreements.filter(({ state }) => state !== 'InForce').map(({ name, state }) => `${name} (${state})`);
   const overview = facts([
     ['chain', `${chain.chainId}, block ${chain.height} of ${timeOf(chain.time)}, verified${halted ? `; halted since ${timeOf(halted)}` : ''}`],
+    ...(end ? [['end', endText(end)] as [string, string]] : []),
     ['validators', `${validators.length - missing.length} of ${validators.length} running${missing.length > 0 ? `; ${missing.map(({ address, state }) => `${address} ${state}`).join(', ')}` : ''}`],
     ['policies', `${listOr(policies, 'none')} (set of block ${chain.policyHeight})`],
     ['traffic rules', listOr(rules, 'none: the defaults decide')],

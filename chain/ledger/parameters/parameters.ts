@@ -99,7 +99,7 @@ export type ParameterName = keyof typeof PARAMETERS;
 export type Parameters = Record<ParameterName, number>;
 export const PARAMETER_NAMES = Object.keys(PARAMETERS) as ParameterName[];
 
-const KEY = 'parameters';
+export const PARAMETERS_KEY = 'parameters';
 const agreed = Object.fromEntries(PARAMETER_NAMES.map((name) => [name, PARAMETERS[name].value])) as Parameters;
 
 /** The agreement's numbers, as the genesis has them. */
@@ -112,7 +112,7 @@ const known = new WeakMap<Genesis, Parameters>();
 
 /** As agreed: the genesis' until governance changed some. Shared, so not to be changed in place. */
 export function agreedParameters(state: Overlay, genesis: Genesis): Parameters {
-  const changed = state.read<Partial<Parameters>>(KEY);
+  const changed = state.read<Partial<Parameters>>(PARAMETERS_KEY);
   const begun = known.get(genesis) ?? genesisParameters(genesis);
   known.set(genesis, begun);
   return changed === undefined ? begun : { ...begun, ...changed };
@@ -124,7 +124,7 @@ export function parametersIn(state: Overlay, genesis: Genesis): Parameters {
 }
 
 export function changeParameters(state: Overlay, changes: Partial<Parameters>): void {
-  state.write(KEY, { ...state.read<Partial<Parameters>>(KEY), ...changes });
+  state.write(PARAMETERS_KEY, { ...state.read<Partial<Parameters>>(PARAMETERS_KEY), ...changes });
 }
 
 /** What is wrong with a parameter's value, or undefined; in isolation and beside the others. */

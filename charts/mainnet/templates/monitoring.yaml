@@ -35,6 +35,12 @@ spec:
           annotations:
             summary: No block is decided. No pod is placed and no policy changes until a quorum is back.
             runbook_url: {{ $runbooks }}/chain-halted.md
+        - alert: ClusterEnding
+          expr: min by (cause) (bpci_cluster_end_timestamp_seconds)
+          labels: { severity: critical }
+          annotations:
+            summary: {{ "The cluster ends, or has ended, at {{ $value | humanizeTimestamp }} ({{ $labels.cause }}). From then on no pod is placed, for good." | quote }}
+            runbook_url: {{ $runbooks }}/cluster-ending.md
         - alert: ValidatorMissing
           {{- /* Of two here, one can tell of the other. One in a crash loop is back for a moment every five minutes. */}}
           expr: {{ printf "count by (validator) (bpci_validator_missing == 1) > %[1]d or count by (validator) (bpci_validator_missing and avg_over_time(bpci_validator_missing[30m]) > 0.5) > %[1]d" (ternary 1 0 (ge (int .Values.validators.replicas) 3)) | quote }}
