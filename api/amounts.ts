@@ -1,6 +1,6 @@
 // Amounts of BPI: "0.001 BPI" in resources, whole µBPI (10⁻⁶ BPI) in every computation.
 
-const MICRO_PER_BPI = 1_000_000;
+export const MICRO_PER_BPI = 1_000_000;
 const AMOUNT = /^([0-9]{1,9})(?:\.([0-9]{1,6}))? BPI$/;
 
 export class AmountError extends Error {

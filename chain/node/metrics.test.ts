@@ -1,6 +1,9 @@
 import { describe, expect, it } from 'vitest';
+import { move } from '../ledger/accounts/money.js';
 import { terminate } from '../ledger/termination/termination.js';
 import { EconomyWorld } from '../ledger/testing/economyWorld.js';
+import { BPI, keyOf } from '../ledger/testing/testGenesis.js';
+import { stateKeys } from '../types.js';
 import type { NodeStatus } from './api/context.js';
 import type { LedgerHead } from './ledgerMetrics.js';
 import { NodeMetrics } from './metrics.js';
@@ -66,5 +69,27 @@ describe('of the ledger', () => {
       expect(await lines()).toEqual([`bpci_cluster_end_timestamp_seconds{cause="${cause}"} ${at / 1_000}`]);
     }
     expect(await linesOf(world, 'bpci_cluster_end', { ...status(0, []), syncing: true })()).toEqual([]);
+  });
+
+  it('tells what an account has, and what stake its nodes need', async () => {
+    const world = new EconomyWorld();
+    const key = keyOf('owner-a').publicKey;
+    const lines = linesOf(world, 'bpci_account_');
+    const own = async () => (await lines()).filter((line) => line.includes(`{account="owner-a",key="${key}"}`)).map((line) => line.replace(/{.*}/, ''));
+    expect(await own()).toEqual(['bpci_account_balance 1000', 'bpci_account_stake 1000', 'bpci_account_stake_needed 0']);
+    for (const name of ['a', 'b']) world.commitNode(name, 'owner-a');
+    move(world.state, { stake: key }, 'escrow', 75 * BPI);
+    expect(await own()).toEqual(['bpci_account_balance 1000', 'bpci_account_stake 925', 'bpci_account_stake_needed 1000']);
+  });
+
+  it('tells only of the accounts of programs, also of a new one, and no longer of one that was replaced', async () => {
+    const world = new EconomyWorld();
+    const lines = linesOf(world, 'bpci_account_balance');
+    const names = async () => (await lines()).map((line) => /account="(.*?)"/.exec(line)![1]).sort();
+    expect(await names()).toEqual(['node-operator', 'operator', 'owner-a', 'owner-b', 'poor', 'webhook']);
+    world.state.write(stateKeys.account(keyOf('owner-a').publicKey), { name: 'owner-a', roles: [], balance: 0, stake: 0 });
+    world.state.write(stateKeys.account('00'.repeat(32)), { name: 'heir', roles: ['webhook'], balance: 0, stake: 0 });
+    world.advance(3_600_000);
+    expect(await names()).toEqual(['heir', 'node-operator', 'operator', 'owner-b', 'poor', 'webhook']);
   });
 });

@@ -13,6 +13,9 @@ tests:
       - { series: 'bpci_volume_free_bytes{pod="validator-0"}', values: 21x180 }
       - { series: 'bpci_volume_size_bytes{pod="validator-0"}', values: 100x180 }
       - { series: bpci_height, values: 1+15x180 }
+      - { series: bpci_account_balance, values: 100x180 }
+      - { series: bpci_account_stake, values: 50000x180 }
+      - { series: bpci_account_stake_needed, values: 45000x180 }
       # Restarted by an upgrade.
       - { series: 'bpci_validator_missing{pod="validator-0",validator="validator-2"}', values: 1x3 0x60 1x4 0x110 }
       - { series: 'bpci_validator_missing{pod="validator-1",validator="validator-2"}', values: 1x180 }
@@ -59,6 +62,7 @@ tests:
       - { series: 'enc_operator_agreement_expiry_seconds{pod="operator-1"}', values: 0x180 }
       - { series: bpci_heap_used_ratio, values: 0.5x19 0.7x160 }
       - { series: 'bpci_cluster_end_timestamp_seconds{cause="consensusFailure"}', values: _x20 86400x160 }
+      - { series: bpci_account_balance, values: 100x19 99x160 }
       # Tried again once a minute.
       - { series: 'enc_operator_passes_total{controller="NetworkPolicy",result="Forbidden"}', values: _x20 1+0.5x160 }
     promql_expr_test:
@@ -79,9 +83,22 @@ tests:
           - { labels: '{alertname="NetworkPolicyFailing"}', value: 20.5 }
           - { labels: '{alertname="NodesUnheard"}', value: 25 }
           - { labels: '{alertname="AgreementExpiry"}', value: 25 }
+          - { labels: '{alertname="AccountLow"}', value: 25 }
           - { labels: '{alertname="PolicyViolations"}', value: 29.5 }
           - { labels: '{alertname="HeapFilling"}', value: 70 }
           - { labels: '{alertname="CertificateExpiry"}', value: 70 }
+
+  - name: a stake with nothing to spare is told of once, and no longer when the cluster has ended
+    interval: 30s
+    input_series:
+      - { series: 'bpci_account_stake{account="agent",pod="validator-0"}', values: 50000x180 }
+      - { series: 'bpci_account_stake{account="agent",pod="validator-1"}', values: 50000x180 }
+      - { series: 'bpci_account_stake_needed{account="agent",pod="validator-0"}', values: 50000x180 }
+      - { series: 'bpci_account_stake_needed{account="agent",pod="validator-1"}', values: 50000x180 }
+      - { series: bpci_cluster_end_timestamp_seconds, values: 3600x180 }
+    promql_expr_test:
+      - { expr: 'count(ALERTS{alertname="AccountLow",alertstate="firing",account="agent"})', eval_time: 20m, exp_samples: [{ value: 1 }] }
+      - { expr: 'ALERTS{alertname="AccountLow"}', eval_time: 65m, exp_samples: [] }
 
   - name: a changed configuration is told of for an hour, also when the process ends, and again by the next one
     interval: 30s

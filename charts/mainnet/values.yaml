@@ -177,7 +177,8 @@ nodeAgent:
   affinity: {}
   priorityClassName: ''
 
-# What the accounts start with, in whole µBPI (10⁻⁶ BPI).
+# What the accounts start with, in whole µBPI (10⁻⁶ BPI). All but nodes goes into the genesis, and an upgrade ignores changes of it:
+# bond or transfer instead (docs/operations/runbooks/account-low.md), and have a vote give roles (docs/operations/lost-keys.md#roles-for-who-joins-later).
 accounts:
   operator: { balance: 1000000000000, stake: 2000000000 }
   webhook: { balance: 1000000000000, stake: 2000000000 }

@@ -19,6 +19,14 @@ it('speaks for every node of its account from the first beat on, also for one wh
   expect([...reconciler.committed]).toEqual(['a', 'b']);
 });
 
+it('says in the node’s event how to come to more stake', async () => {
+  const notes: string[] = [];
+  const events = { record: async (_: object, { note }: { note: string }) => notes.push(note) };
+  const reconciler = new AgentReconciler({ account: 'KEY', events, node: () => ({ metadata: {} }) } as unknown as AgentSources);
+  for (const code of ['InsufficientStake', 'BadOffer']) await reconciler.showFailure('a', { code, message: 'refused' });
+  expect(notes).toEqual([expect.stringMatching(/^refused; .*bpci stake bond --account KEY.*account-low\.md/), 'refused']);
+});
+
 it('a Node that takes the name of another inherits nothing: what ran there goes, then the record', async () => {
   const ledger = new ReadyChain();
   ledger.admit('pod');

@@ -132,6 +132,7 @@ export class AgentReconciler implements Reconciler {
 
   async showFailure(name: string, { code, message }: { code: string; message: string }): Promise<void> {
     const node = this.sources.node(name);
-    if (node) await this.sources.events.record(node, { type: 'Warning', reason: code, note: message, action: 'Commit' });
+    const cure = code === 'InsufficientStake' ? `; add to it with "bpci stake bond --account ${this.sources.account}" (docs/operations/runbooks/account-low.md)` : '';
+    if (node) await this.sources.events.record(node, { type: 'Warning', reason: code, note: message + cure, action: 'Commit' });
   }
 }

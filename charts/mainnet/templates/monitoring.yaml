@@ -72,6 +72,14 @@ spec:
           annotations:
             summary: The chain gets no heartbeats of nodes that are ready. The node agent may be away, which costs stake.
             runbook_url: {{ $runbooks }}/nodes-unheard.md
+        - alert: AccountLow
+          # At the cluster's end all stakes go back.
+          expr: count by (account, key) (bpci_account_balance < 100 or bpci_account_stake < 1.1 * bpci_account_stake_needed) unless on () bpci_cluster_end_timestamp_seconds < time()
+          for: 15m
+          labels: { severity: warning }
+          annotations:
+            summary: {{ "Account {{ $labels.account }} runs out of balance for its fees, or of stake for its nodes." | quote }}
+            runbook_url: {{ $runbooks }}/account-low.md
         - alert: VolumeFilling
           expr: bpci_volume_free_bytes / bpci_volume_size_bytes < 0.2
           for: 10m
