@@ -22,6 +22,7 @@ tests:
       - { series: 'enc_webhook_answers_total{code="TooLarge",decision="failed"}', values: 0+1x180 }
       - { series: 'enc_webhook_certificate_expiry_seconds{pod="starting"}', values: 0x180 }
       - { series: bpci_mempool_transactions, values: 0x10 5000x2 0x170 }
+      - { series: bpci_mempool_bytes, values: 1000000x10 60000000x2 1000000x170 }
       - { series: 'bpci_evidence_total{kind="commit"}', values: 0x180 }
       - { series: 'enc_webhook_answers_total{decision="failed"}', values: 0x10 1x170 }
       - { series: 'enc_webhook_answers_total{decision="refused"}', values: 0+20x180 }
@@ -99,6 +100,14 @@ tests:
     promql_expr_test:
       - { expr: 'count(ALERTS{alertname="AccountLow",alertstate="firing",account="agent"})', eval_time: 20m, exp_samples: [{ value: 1 }] }
       - { expr: 'ALERTS{alertname="AccountLow"}', eval_time: 65m, exp_samples: [] }
+
+  - name: few large transactions fill the mempool
+    interval: 30s
+    input_series:
+      - { series: bpci_mempool_transactions, values: 260x20 }
+      - { series: bpci_mempool_bytes, values: 53000000x20 }
+    promql_expr_test:
+      - { expr: 'count(ALERTS{alertname="ReceiptsBehind",alertstate="firing"})', eval_time: 5m, exp_samples: [{ value: 1 }] }
 
   - name: a changed configuration is told of for an hour, also when the process ends, and again by the next one
     interval: 30s

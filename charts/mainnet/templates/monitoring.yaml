@@ -103,7 +103,8 @@ spec:
             summary: An agreement that pods run under ends within 30 days, and they name no successor.
             runbook_url: {{ $runbooks }}/agreement-expiry.md
         - alert: ReceiptsBehind
-          expr: max(bpci_mempool_transactions) > 1000
+          # A quarter of the room, which is less than one sender may have.
+          expr: max(bpci_mempool_transactions) > 1000 or max(bpci_mempool_bytes) > 16 * 2 ^ 20
           for: 2m
           labels: { severity: warning }
           annotations:
