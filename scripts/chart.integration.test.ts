@@ -131,6 +131,15 @@ it('adds affinity to what keeps the pods of a program apart', async () => {
   expect((await template(chart, ...given, '--set-json', `nodeAgent.affinity=${JSON.stringify({ nodeAffinity })}`)).stderr).toContain('use nodeAgent.nodeSelector instead');
 });
 
+it.each([
+  ['validators', 'required', { topologyKey: 'rack' }],
+  ['webhooks', 'preferred', { weight: 1, podAffinityTerm: { topologyKey: 'rack' } }],
+])('keeps %s apart also with %s terms of one’s own', async (program, how, term) => {
+  const terms = `${how}DuringSchedulingIgnoredDuringExecution`;
+  const { stdout } = await template(chart, '-s', `templates/${program}.yaml`, '--set', 'validators.antiAffinity=required', '--set-json', `${program}.affinity=${JSON.stringify({ podAntiAffinity: { [terms]: [term] } })}`);
+  expect(stdout.match(/topologyKey: (rack|kubernetes.io\/hostname)/g)).toEqual(['topologyKey: rack', 'topologyKey: kubernetes.io/hostname']);
+});
+
 describe('an upgrade', () => {
   let plane: ControlPlane;
   let kubectl: Kubectl;

@@ -148,7 +148,12 @@ priorityClassName: {{ . }}
 {{- end }}
 {{- $own := default (dict) .affinity }}
 {{- if .component }}{{ $own = include "mainnet.apart" . | fromYaml }}{{ end }}
-{{- with merge (deepCopy (default (dict) .values.affinity)) $own }}
+{{- $affinity := deepCopy (default (dict) .values.affinity) }}
+{{- /* Of two lists, merge takes one. */}}
+{{- range $how, $terms := $own.podAntiAffinity }}
+{{- with get (default (dict) $affinity.podAntiAffinity) $how }}{{ $_ := set $affinity.podAntiAffinity $how (concat . $terms) }}{{ end }}
+{{- end }}
+{{- with merge $affinity $own }}
 affinity: {{- toYaml . | nindent 2 }}
 {{- end }}
 {{- if .component }}
