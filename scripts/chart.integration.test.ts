@@ -44,6 +44,17 @@ describe('with validators of other parties', () => {
     expect(stdout).not.toContain('"apiPort"');
   });
 
+  it('reaches one at an IPv6 address', async () => {
+    const { stdout } = await render({ external: [partner('b', { host: '2001:db8::1', peerPort: 8_300, apiPort: 8_001 })] });
+    expect(stdout).toContain(',http://[2001:db8::1]:8001\n');
+    expect(stdout).toContain('"host": "2001:db8::1"');
+    expect([...stdout.matchAll(/cidr: '::\/0' }\s+ports:\s+- { protocol: TCP, port: (\d+)/g)].map(([, port]) => port)).toEqual(['8300', '8001']);
+  });
+
+  it.each(['[2001:db8::1]', 'b.example:21300', '192.0.2.1:21300', 'http://b.example'])('refuses the host %s', async (host) => {
+    expect((await render({ external: [partner('b', { host })] })).stderr).toContain(`the host of b in validators.external is ${host}`);
+  });
+
   it.each([[1, 0], [2, 0], [3, 1]])('with %d validators here, more than %d must miss another for an alert', async (replicas, others) => {
     const { stdout } = await render({ replicas, external: ['b', 'c', 'd'].map((name) => partner(name, { apiPort: 8_001 })) });
     expect(stdout).toContain(`(bpci_validator_missing == 1) > ${others}`);
@@ -103,8 +114,19 @@ it.each([
   ['validators.nodeSelector.ssd=true', "'/validators/nodeSelector/ssd': got boolean, want string"],
   ['operator.resources.request.cpu=1', "'/operator/resources': additional properties 'request' not allowed"],
   ['labels.app\\.kubernetes\\.io/name=mine', "'/labels/app.kubernetes.io~1name'"],
+  ['ports.metrics=21001', 'ports.api and ports.metrics are both 21001'],
+  ['ports.ceremony=21300', 'ports.peer and ports.ceremony are both 21300'],
+  ['ports.webhookMetrics=10250', 'ports.webhooks and ports.webhookMetrics are both 10250'],
 ])('refuses %s by name', async (given, message) => {
   expect((await template(chart, '--set', given)).stderr).toContain(message);
+});
+
+it('takes one port for programs that share no pod', async () => {
+  expect(await template(chart, '--set', 'ports.webhookMetrics=21101,ports.operatorMetrics=21101')).toMatchObject({ code: 0 });
+});
+
+it('refuses a release name that no Service can have', async () => {
+  expect((await run(['template', 'main.net', chart, '--kube-version', '1.30.0'])).stderr).toContain('the release name main.net has a dot');
 });
 
 it('gives every pod the labels and annotations that the cluster asks for, and keeps it off Windows', async () => {

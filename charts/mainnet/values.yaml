@@ -42,6 +42,7 @@ validators:
   # new ones wait, not ready, until the set takes them in (docs/operations/scale-validators.md).
   replicas: 4
   # Validators outside this cluster, of another party: how they are reached, and their public keys (bpci validators introduce). They count as members.
+  # host: a name or an address; one of IPv6 without brackets, if the pods have both kinds and it listens on :: (its node.json).
   # apiPort: of their HTTP API, if the programs here may ask it, too. They must where fewer than f+1 validators are here, as with one of each party.
   # - { name: partner-0, host: validator.partner.example, peerPort: 21300, apiPort: 21001, keys: { ed25519PublicKey: …, blsPublicKey: …, blsProofOfPossession: … } }
   external: []

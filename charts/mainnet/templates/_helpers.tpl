@@ -41,9 +41,12 @@ app.kubernetes.io/component: {{ .component }}
 {{- range $i := until (int .Values.validators.replicas) -}}
 {{- $urls = append $urls (printf "http://%s-validator-%d.%s:%d" (include "mainnet.name" $root) $i (include "mainnet.members" $root) (int $root.Values.ports.api)) -}}
 {{- end -}}
-{{- range .Values.validators.external -}}{{- if .apiPort -}}{{- $urls = append $urls (printf "http://%s:%d" .host (int .apiPort)) -}}{{- end -}}{{- end -}}
+{{- range .Values.validators.external -}}{{- if .apiPort -}}{{- $urls = append $urls (printf (ternary "http://[%s]:%d" "http://%s:%d" (contains ":" .host)) .host (int .apiPort)) -}}{{- end -}}{{- end -}}
 {{- join "," $urls -}}
 {{- end }}
+
+{{/* Of a validator outside: the addresses at which it may be. */}}
+{{- define "mainnet.anywhere" -}}{{ ternary "'::/0'" "0.0.0.0/0" (contains ":" .host) }}{{- end }}
 
 {{/* Accounts whose nodes are of this cluster. */}}
 {{- define "mainnet.nodeAccounts" -}}{{ prepend .Values.accounts.nodes (printf "%s-node-agent-0" (include "mainnet.name" .)) | join "," }}{{- end }}

@@ -84,7 +84,7 @@ spec:
         - { protocol: TCP, port: {{ .Values.ports.peer }} }
     {{- range .Values.validators.external }}
     - to:
-        - ipBlock: { cidr: 0.0.0.0/0 }
+        - ipBlock: { cidr: {{ include "mainnet.anywhere" . }} }
       ports:
         - { protocol: TCP, port: {{ .peerPort | default $root.Values.ports.peer }} }
     {{- end }}
@@ -187,7 +187,7 @@ spec:
     {{- range .Values.validators.external }}
     {{- if .apiPort }}
     - to:
-        - ipBlock: { cidr: 0.0.0.0/0 }
+        - ipBlock: { cidr: {{ include "mainnet.anywhere" . }} }
       ports:
         - { protocol: TCP, port: {{ .apiPort }} }
     {{- end }}

@@ -8,6 +8,22 @@
 {{- if ne .Release.Namespace "enc-system" }}
 {{- fail (printf "the namespace is %s: install into enc-system, the one namespace that the webhooks never hold up (helm install --namespace enc-system)" .Release.Namespace) }}
 {{- end }}
+{{- if contains "." (include "mainnet.name" .) }}
+{{- fail (printf "the release name %s has a dot, which the names of its Services cannot have: use a hyphen" .Release.Name) }}
+{{- end }}
+{{- /* Those of one pod, or of the members' Service. */}}
+{{- range list "api metrics" "api peer" "metrics peer" "api ceremony" "peer ceremony" "webhooks webhookMetrics" }}
+{{- $pair := splitList " " . }}
+{{- $port := int (get $.Values.ports (first $pair)) }}
+{{- if eq $port (int (get $.Values.ports (last $pair))) }}
+{{- fail (printf "ports.%s and ports.%s are both %d: give each its own" (first $pair) (last $pair) $port) }}
+{{- end }}
+{{- end }}
+{{- range .Values.validators.external }}
+{{- if not (regexMatch "^([^:/]+|([0-9A-Fa-f]*:){2,}[0-9A-Fa-f.]*)$" .host) }}
+{{- fail (printf "the host of %s in validators.external is %s: give a name or an address alone, without brackets, and its ports as peerPort and apiPort" .name .host) }}
+{{- end }}
+{{- end }}
 {{- $members := add (int .Values.validators.replicas) (len .Values.validators.external) }}
 {{- if eq (int $members) 2 }}
 {{- fail "validators.replicas and validators.external make 2 validators, which stop as soon as one of them does: use 1 (development), 3, or 4 and more" }}
