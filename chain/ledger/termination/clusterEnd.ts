@@ -3,7 +3,7 @@ import type { ClusterWatch, TerminationCause, TerminationRecord } from '../../ec
 import type { Genesis } from '../../types.js';
 import { PARAMETERS_KEY, parametersIn } from '../parameters/parameters.js';
 import type { Overlay } from '../state.js';
-import { TERMINATION_KEY, terminationOf } from './terminationRecord.js';
+import { TERMINATION_KEY, terminationOf, WATCH_KEY } from './terminationRecord.js';
 
 export interface ClusterEnd {
   /** Only a countdown can still be stopped. */
@@ -13,7 +13,6 @@ export interface ClusterEnd {
   at: number;
 }
 
-const WATCH_KEY = 'termination/watch';
 /** All that `clusterEnd` reads. */
 export const END_KEYS = [TERMINATION_KEY, WATCH_KEY, PARAMETERS_KEY];
 

@@ -3,6 +3,8 @@ import type { TerminationRecord } from '../../economyTypes.js';
 import type { Overlay } from '../state.js';
 
 export const TERMINATION_KEY = 'termination/state';
+/** Of the countdowns towards an involuntary end. */
+export const WATCH_KEY = 'termination/watch';
 
 export function terminationOf(state: Overlay): TerminationRecord | undefined {
   return state.read<TerminationRecord>(TERMINATION_KEY);

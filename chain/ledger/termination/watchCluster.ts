@@ -6,8 +6,7 @@ import { protocolAt } from '../protocol/protocol.js';
 import { HOUR_MS, hourOf } from '../rewards/participants.js';
 import type { Overlay } from '../state.js';
 import { terminate } from './termination.js';
-
-const KEY = 'termination/watch';
+import { WATCH_KEY } from './terminationRecord.js';
 
 /** By the hours without a block that followed the one that is settled: since protocol version 2 they count for nothing. */
 function postponed(watch: ClusterWatch, ms: number): ClusterWatch {
@@ -18,7 +17,7 @@ function postponed(watch: ClusterWatch, ms: number): ClusterWatch {
 /** `active` = nodes and validators heard of in the hour. */
 export function watchCluster(state: Overlay, block: BlockContext, hour: HourRecord, active: number): void {
   const { parameters, timestamp } = block;
-  const before = state.read<ClusterWatch>(KEY) ?? { insufficientSince: null, failingSince: null, everSufficient: false };
+  const before = state.read<ClusterWatch>(WATCH_KEY) ?? { insufficientSince: null, failingSince: null, everSufficient: false };
   const everSufficient = before.everSufficient || active >= parameters.minimumActiveNodes;
   // Of all blocks: whoever reports only certificates of heights that took long proves no more than those.
   const rounds = hour.blocks + hour.failedRounds;
@@ -29,7 +28,7 @@ export function watchCluster(state: Overlay, block: BlockContext, hour: HourReco
     failingSince: failing ? (before.failingSince ?? hour.hour) : null,
   };
   const kept = protocolAt(state, block.height) >= 2 ? postponed(watch, Math.max(0, hourOf(timestamp) - hour.hour - HOUR_MS)) : watch;
-  if (!sameJson(before, kept)) state.write(KEY, kept);
+  if (!sameJson(before, kept)) state.write(WATCH_KEY, kept);
   const end = Math.min(hour.hour + HOUR_MS, timestamp);
   if (watch.insufficientSince !== null && end - watch.insufficientSince >= parameters.insufficientNodesMs)
     terminate(
