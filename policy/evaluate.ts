@@ -134,11 +134,14 @@ function withExceptions(verdict: Verdict, excepting: Excepting, without: () => V
   return { ...verdict, warnings: [...verdict.warnings, ...warnings], exceptions, without: { decision, light, allowedRegions, message } };
 }
 
-/** The traffic light alone, for a flow of a pod's data to this region, whether or not the pod says that it sends any there. `facts` have data. */
-export function lightTowards(set: PolicySet, facts: AdmissionFacts, destination: string): FlowFinding {
+/** For the traffic light alone, of what leaves a pod. `facts` have data. */
+export function askedOfSent(set: PolicySet, facts: AdmissionFacts): Question {
   const policies = compilePolicySet(set);
-  return decideFlow(questionOf(policies, facts, {}, exceptingFor(policies, facts)).question, destination);
+  return { ...questionOf(policies, facts, {}, exceptingFor(policies, facts)).question, isSent: true };
 }
+
+/** For a flow of a pod's data to this region, whether or not the pod says that it sends any there. */
+export const lightTowards = (set: PolicySet, facts: AdmissionFacts, destination: string): FlowFinding => decideFlow(askedOfSent(set, facts), destination);
 
 export function evaluate(set: PolicySet, facts: AdmissionFacts, circumstances: Circumstances = {}): Verdict {
   if (facts.data === null || facts.cluster === null) return verdictOf(set, facts, NOTHING_ASKED, circumstances);

@@ -101,10 +101,10 @@ const isFallback = (first: TrafficRuleSpec, second: TrafficRuleSpec) =>
 export function overlappingRules({ rules }: PolicySet, applied: Named<TrafficRuleSpec>): string[] {
   return limited(
     rules
-      .filter(({ name, spec }) => name !== applied.name && (spec.light !== applied.spec.light || spec.priority === applied.spec.priority) && !keptApart(applied.spec, spec))
+      .filter(({ name, spec }) => name !== applied.name && (spec.light !== applied.spec.light || spec.priority === applied.spec.priority))
       .flatMap((other) => {
         const [first, second] = comparePrecedence(applied, other) < 0 ? [applied, other] : [other, applied];
-        const common = overrules(first.spec, second.spec) && FLOWS.find((request) => ruleSpeaksOf(applied.spec, request) && ruleSpeaksOf(other.spec, request));
+        const common = overrules(first.spec, second.spec) && !keptApart(applied.spec, other.spec) && FLOWS.find((request) => ruleSpeaksOf(applied.spec, request) && ruleSpeaksOf(other.spec, request));
         if (!common || isFallback(first.spec, second.spec)) return [];
         const lost = dropped(first.spec, second.spec);
         const without = lost.length > 0 ? ` by its name, without ${lost.join(', ')} of ${second.name}; give one of them a higher priority, and all obligations that are to hold` : '';
@@ -168,8 +168,7 @@ const matchesWithin = ({ match: narrow = {} }: BisoRule, { match: wide = {} }: B
 /** Rules whose required regions have none in common with this policy's for a common request: it would have no place to run. Of its own rules, those of which one lies within the other. */
 export function contradictingPolicies({ policies }: PolicySet, applied: Named<BisoPolicySpec>): string[] {
   const own = demanding(applied);
-  const rivals = (other: Named<BisoPolicySpec>, mine: BisoRule) =>
-    other === applied ? own.slice(own.indexOf(mine) + 1).filter((later) => matchesWithin(mine, later) || matchesWithin(later, mine)) : demanding(other);
+  const rivals = (other: Named<BisoPolicySpec>, mine: BisoRule) => (other === applied ? own.slice(own.indexOf(mine) + 1) : demanding(other));
   return limited(
     [applied, ...policies.filter(({ name }) => name !== applied.name)]
       .flatMap((other) =>
@@ -177,6 +176,7 @@ export function contradictingPolicies({ policies }: PolicySet, applied: Named<Bi
           rivals(other, mine).flatMap((theirs) => {
             const [here, there] = [mine.requirement.regions!, theirs.requirement.regions!];
             if (PLACES.some((region) => coversRegion(here, region) && coversRegion(there, region)) || apart(mine, theirs)) return [];
+            if (other === applied && !matchesWithin(mine, theirs) && !matchesWithin(theirs, mine)) return [];
             const common = REQUESTS.find((request) => policySpeaksOf(applied, mine, request) && policySpeaksOf(other, theirs, request));
             return common
               ? [

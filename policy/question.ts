@@ -24,6 +24,8 @@ export interface Question {
   /** Agreements in force among those the data names. */
   agreements: readonly AgreementFacts[];
   bounds?: Bounds | undefined;
+  /** It is about what leaves the pod, not about where that runs. */
+  isSent?: true;
 }
 
 /** Label by which a pod declares that it speaks only encrypted protocols; it cannot change after admission. */

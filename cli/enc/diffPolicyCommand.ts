@@ -9,7 +9,7 @@ import { inputName } from '../readInput.js';
 import { remark } from '../runProgram.js';
 import { openCluster } from './clusterReader.js';
 import { kubeconfigFile, type ChainFlags } from './config.js';
-import { impactOverDay, laterMoments } from './impactOverDay.js';
+import { impactOverDay, laterMoments, quotedAgain } from './impactOverDay.js';
 import { refusedChanges, unapproved, withApproved } from './manifests/asTaken.js';
 import { isPolicy, policiesOf } from './manifests/policiesOf.js';
 import { readManifests, type Manifest } from './manifests/readManifests.js';
@@ -43,7 +43,7 @@ export function addDiffPolicyCommand(program: Command, print: Print): void {
       const running = await readRunning(client, live, warn);
       const after = withApproved(before, wanted, now);
       const enforcing = { before: networks, after: flags.remove ? networks : changedBy(manifests, networks) };
-      const impact = impactOverDay((time) => policyImpact(before, after, running, time, enforcing), now, laterMoments(before, after, now, warn));
+      const impact = impactOverDay((time) => policyImpact(before, after, quotedAgain(running, time - now), time, enforcing), now, laterMoments(before, after, now, warn));
       return { impact, pods: running.length, refused: refusedChanges(before, wanted) };
     });
     print(flags.output === 'json' ? JSON.stringify(impact, null, 2) : impactText(impact, pods));

@@ -10,6 +10,13 @@ import type { ReceiptBundle, Statement } from '../../receipts/types.js';
 import { caseText } from './disputeCommands.js';
 import { appealsOf, filedTexts } from './filedTexts.js';
 
+const blocksOf = (ledger: GovernedChain) => ({
+  onBlock: (listener: (block: FinalisedBlock) => void, height?: number) => {
+    listener(ledger.blocks.find(({ header }) => header.height === height) as unknown as FinalisedBlock);
+    return () => undefined;
+  },
+});
+
 it('whoever judges a case reads what was testified, be it sent or carried', async () => {
   const ledger = new GovernedChain();
   const said = (text: string) => ({ type: 'testimony' as const, text });
@@ -17,12 +24,8 @@ it('whoever judges a case reads what was testified, be it sent or carried', asyn
   const caseId = opened.transactionId;
   ledger.run('processor', 'case.evidence', { caseId, evidence: said('it was not') });
   ledger.run('operator', 'instruction.carry', signInstruction(ledger.genesis.chainId, { type: 'case.evidence', payload: { caseId, evidence: said('it was') }, serial: 1 }, keyOf('bank')));
-  const onBlock = (listener: (block: FinalisedBlock) => void, height?: number) => {
-    listener(ledger.blocks.find(({ header }) => header.height === height) as unknown as FinalisedBlock);
-    return () => undefined;
-  };
   const record = ledger.record<CaseRecord>(`case/${caseId}`)!;
-  const text = caseText(record, await filedTexts({ onBlock }, record));
+  const text = caseText(record, await filedTexts(blocksOf(ledger), record));
   expect([...text.matchAll(/testimony by \w+: (.*)/g)].map(([, what]) => what)).toEqual(['it was late', 'it was not', 'it was']);
 });
 
@@ -33,7 +36,8 @@ it('and the grounds of an appeal, but not those of one that was refused', async 
   ledger.draw(caseId);
   ledger.judge(caseId, [null, null, null]);
   ledger.run('processor', 'case.appeal', { caseId, grounds: 'we won' });
-  ledger.run('bank', 'case.appeal', { caseId, grounds: 'it was late all the same' });
+  const grounds = `${'it was late, '.repeat(300)}all the same`;
+  ledger.run('bank', 'case.appeal', { caseId, grounds });
   const about = ({ kind, name }: { kind: string; name: string }) => (text: string) => {
     const { object } = (JSON.parse(text) as Statement).predicate;
     return object?.kind === kind && object.name === name;
@@ -41,5 +45,5 @@ it('and the grounds of an appeal, but not those of one that was refused', async 
   const bundle = (text: string) => ({ envelope: { payload: Buffer.from(text).toString('base64') } }) as ReceiptBundle;
   const receiptsFor = async (object: { kind: string; name: string }) => ledger.blocks.flatMap(({ statements }) => statements).filter(about(object)).toReversed().map(bundle);
   const record = ledger.case(caseId);
-  expect(caseText(record, new Map(), await appealsOf({ receiptsFor }, record))).toMatch(/\n\nappeals\n {2}case \w+ goes to tier 2 \(it was late all the same\).*$/);
+  expect(caseText(record, new Map(), await appealsOf({ receiptsFor, ...blocksOf(ledger) }, record)).split('\n\nappeals\n')[1]).toBe(`  to tier 2: ${grounds}`);
 });

@@ -3,19 +3,22 @@ import { hashOfJson } from '../../chain/client/hashOfJson.js';
 import { predicateOf } from '../../chain/client/predicateOf.js';
 import type { ChainClient } from '../../chain/client/types.js';
 import type { CaseRecord, Evidence } from '../../chain/courtTypes.js';
+import { idOfText } from '../../chain/ledger/transaction.js';
 import type { SignedTransaction } from '../../chain/types.js';
 import { CliError } from '../bpci/cliError.js';
 import { remark } from '../runProgram.js';
 import { readBlocks } from './readBlocks.js';
 
-type Filing = { evidence?: Evidence | Evidence[]; payload?: Filing } | null;
+type Filing = { evidence?: Evidence | Evidence[]; grounds?: string; payload?: Filing } | null;
 
-/** Of case.open and case.evidence, sent or carried. */
+/** Sent or carried. */
+const filingIn = (payload: unknown): Filing => (payload as Filing)?.payload ?? (payload as Filing);
+
+/** Of case.open and case.evidence. */
 function evidenceIn(raw: string): Evidence[] {
   const { type, payload } = (JSON.parse(raw) as SignedTransaction).body;
   if (type !== 'case.open' && type !== 'case.evidence' && type !== 'instruction.carry') return [];
-  const filing = payload as Filing;
-  return [(filing?.payload ?? filing)?.evidence ?? []].flat();
+  return [filingIn(payload)?.evidence ?? []].flat();
 }
 
 function textOf(evidence: Evidence): [hash: string, text: string][] {
@@ -41,9 +44,16 @@ export async function filedTexts(client: Pick<ChainClient, 'onBlock'>, { evidenc
 /** As many as validators give at once. */
 const MOST_RECEIPTS = 1_000;
 
-/** What the receipts of its appeals say, with their grounds; oldest first. */
-export async function appealsOf(client: Pick<ChainClient, 'receiptsFor'>, { id, decisions }: CaseRecord): Promise<string[]> {
+/** Oldest first. Receipts say where they are, and have only the beginning of long grounds. */
+export async function appealsOf(client: Pick<ChainClient, 'receiptsFor' | 'onBlock'>, { id, decisions }: CaseRecord): Promise<string[]> {
   if (decisions.length === 0) return [];
   const predicates = (await client.receiptsFor({ kind: 'Dispute', name: id }, MOST_RECEIPTS)).map(predicateOf);
-  return predicates.filter(({ outcome, code }) => outcome === 'applied' && code === 'Appealed').map(({ reason }) => reason).toReversed();
+  const appeals: string[] = [];
+  for (const { receiptId, blockHeight, details } of predicates.filter(({ outcome, code }) => outcome === 'applied' && code === 'Appealed').toReversed()) {
+    for await (const { transactions } of readBlocks(client, blockHeight, blockHeight)) {
+      const { payload } = (JSON.parse(transactions.find((raw) => idOfText(raw) === receiptId)!) as SignedTransaction).body;
+      appeals.push(`to tier ${(details as { tier: number }).tier}: ${filingIn(payload)!.grounds}`);
+    }
+  }
+  return appeals;
 }

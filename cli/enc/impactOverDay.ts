@@ -2,7 +2,7 @@
 import { nextWindow } from '../../operator/enforcement/networkPolicies.js';
 import { SEVERITY } from '../../policy/trafficLight/decideFlow.js';
 import type { PolicySet } from '../../policy/types.js';
-import { byPod, getsGraver, gravityOf, turnsRed, type Impact } from './policyImpact.js';
+import { byPod, getsGraver, gravityOf, turnsRed, type Impact, type Running } from './policyImpact.js';
 
 const DAY_MS = 86_400_000;
 /** Every pod is judged twice at each. */
@@ -22,6 +22,10 @@ export function laterMoments(before: PolicySet, after: PolicySet, now: number, w
   if (all.length > MAX_MOMENTS) warn(`time windows begin or end at ${all.length} times of day, of which ${MAX_MOMENTS} are looked at; what would change only at the others is not shown`);
   return all.slice(0, MAX_MOMENTS).toSorted((a, b) => a - b);
 }
+
+/** As they run so many ms later: their nodes' TPM quotes are renewed meanwhile. */
+export const quotedAgain = (running: readonly Running[], ms: number): Running[] =>
+  running.map((one) => (one.node?.attested ? { ...one, node: { ...one.node, attested: { ...one.node.attested, time: one.node.attested.time + ms } } } : one));
 
 /** What counts most comes first. */
 const weightsOf = (one: Impact): number[] => [

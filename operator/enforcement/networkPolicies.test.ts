@@ -37,6 +37,19 @@ it.each<[string, Partial<TrafficRuleSpec>[], string]>([
   expect(group(set, 'Internal').answers[0]!.flows.map((flow) => flow.light)).toEqual([light, light, light]);
 });
 
+it('and is not silenced, for data of Global, by a rule about another pair of regions', () => {
+  const encrypted = aTrafficRule('eu-tls', { source: { regions: ['EU'] }, priority: 2, light: 'Yellow', obligations: [{ type: 'encrypt', parameters: {} }] });
+  const set = aPolicySet({ rules: [encrypted, aTrafficRule('us-stays', { source: { regions: ['US'] }, priority: 1, light: 'Red', operationTypes: ['Transfer'] })] });
+  const { flows } = answerTo(someFacts({ data: { classification: 'Internal', sourceRegion: 'Global' } }), set, { time: TIME, elsewhere: new Set() });
+  expect(flows.map(({ open }) => open)).toEqual([false, false, false]);
+});
+
+it('what a pinned pod sends is held to a second approval as any other’s', () => {
+  const set = aPolicySet({ protocol: 2, rules: [aTrafficRule('r', { light: 'Yellow', operationTypes: ['Transfer'], obligations: [{ type: 'second-approval', parameters: {} }] })] });
+  const { flows } = answerTo(someFacts({ data: { classification: 'Internal' }, pod: { pinnedRegions: ['US'] } }), set, { time: TIME, elsewhere: new Set(['second-approval']) });
+  expect(flows.map(({ open }) => open)).toEqual([true, true, true]);
+});
+
 describe('wantedPolicies', () => {
   it('lets pods ask for names where the cluster answers, as pods of another namespace and port on OpenShift', () => {
     const egress = (dns?: ClusterDns) => (wantedPolicies('payments', [group(policySet(), 'Restricted')], false, dns)[0]!.spec.egress as unknown[])[0];

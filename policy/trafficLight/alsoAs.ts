@@ -1,17 +1,18 @@
 // What leaves a pod is of two operations: the pod's own, and a Transfer. A verdict records only one of them.
 import { withDefaults } from '../../api/defaults.js';
-import { lightTowards } from '../evaluate.js';
-import type { AdmissionFacts, DataFacts, PolicySet } from '../types.js';
-import type { FlowFinding } from './decideFlow.js';
+import { askedOfSent } from '../evaluate.js';
+import type { AdmissionFacts, PolicySet } from '../types.js';
+import { decidePairs, type FlowFinding } from './decideFlow.js';
 
 const priorityOf = ({ spec }: PolicySet['rules'][number]): number => withDefaults('TrafficRule', spec).priority;
 
-/** What a rule that names the other operation type says of the flow, unless one of a higher priority decides it; none or one. `facts` have data. */
-export function alsoAs(operationType: DataFacts['operationType'], set: PolicySet, facts: AdmissionFacts, destination: string): FlowFinding[] {
+/** What rules that name the other operation type say of the flow, for each pair of regions where none of a higher priority decides it. `facts` have data. */
+export function alsoAs(operationType: string, set: PolicySet, facts: AdmissionFacts, destination: string): FlowFinding[] {
   const naming = set.rules.filter(({ spec }) => spec.operationTypes?.some((type) => type === operationType));
   if (naming.length === 0 || operationType === facts.data!.operationType) return [];
-  const other = lightTowards(set, { ...facts, data: { ...facts.data!, operationType } }, destination);
-  const { rule: own } = lightTowards(set, facts, destination).flow;
-  const [its, owns] = [naming.find(({ name }) => name === other.flow.rule), set.rules.find(({ name }) => name === own)];
-  return its && (!owns || priorityOf(owns) <= priorityOf(its)) ? [other] : [];
+  const own = decidePairs(askedOfSent(set, facts), destination);
+  return decidePairs(askedOfSent(set, { ...facts, data: { ...facts.data!, operationType } }), destination).filter(({ flow }, pair) => {
+    const [its, owns] = [naming.find(({ name }) => name === flow.rule), set.rules.find(({ name }) => name === own[pair]!.flow.rule)];
+    return its && (!owns || priorityOf(owns) <= priorityOf(its));
+  });
 }

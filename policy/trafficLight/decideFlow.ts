@@ -69,9 +69,9 @@ const obligationsOf = (name: string, spec: TrafficRuleSpec): FlowDecision['oblig
   (spec.light === 'Yellow' ? spec.obligations : []).map(({ type, parameters }) => ({ type, parameters: parameters ?? {}, rule: name }));
 
 /** What a pod sends is held back by its NetworkPolicy. Nothing but the answer ends a flow that is no pod's, or keeps the pod itself from going abroad; since protocol version 2. */
-function unkept({ policies, facts }: Question, { source, destination }: Pair, obligations: FlowDecision['obligations']): string | undefined {
+function unkept({ policies, facts, isSent }: Question, { source, destination }: Pair, obligations: FlowDecision['obligations']): string | undefined {
   if (protocolOf(policies.set) < 2) return undefined;
-  const runsAbroad = source !== destination && facts.pod?.pinnedRegions?.includes(destination) === true;
+  const runsAbroad = !isSent && facts.operation !== 'CONNECT' && source !== destination && facts.pod?.pinnedRegions?.includes(destination) === true;
   if (facts.operation !== FLOW_OPERATION && !runsAbroad) return undefined;
   const at = obligations.find(({ type }) => type === 'expire')?.parameters.at;
   if (at !== undefined && Date.parse(at) <= facts.time) return `permitted it until ${at}`;
@@ -120,11 +120,17 @@ function decidePair(question: Question, pair: Pair): FlowFinding {
   return strictestOf([...found, opened ? { flow: { ...finding.flow, light: 'Green', reason: `excepted by PolicyException ${opened.name}` }, outcome: 'pass', violation: null } : finding]);
 }
 
-/** Data of or for Global flows between all the regions: the strictest of those flows decides. */
-export function decideFlow(question: Question, destination: string): FlowFinding {
+/** Data of or for Global flows between all the regions. */
+export function decidePairs(question: Question, destination: string): FlowFinding[] {
   const { data, ends } = question;
   const clearance = ends.destinationClearance ?? data.classification;
-  const pairs = expandRegion(data.sourceRegion).flatMap((source) => expandRegion(destination).map((to) => decidePair(question, { source, destination: to, clearance })));
+  return expandRegion(data.sourceRegion).flatMap((source) => expandRegion(destination).map((to) => decidePair(question, { source, destination: to, clearance })));
+}
+
+/** The strictest of those flows decides. */
+export function decideFlow(question: Question, destination: string): FlowFinding {
+  const { data } = question;
+  const pairs = decidePairs(question, destination);
   const worst = strictestOf(pairs);
   if (pairs.length === 1) return worst;
   const { sourceRegion, destinationRegion, reason } = worst.flow;

@@ -49,6 +49,8 @@ it.each<[string, Parameters<typeof aTrafficRule>[1], Parameters<typeof someFacts
   ['an obligation of its own operation', { ...slowly, operationTypes: ['Analyze'] }, { data: { operationType: 'Analyze' } }, 'US', ['ObligationUnkept']],
   ['a Red rule about another operation', { light: 'Red', operationTypes: ['Analyze'] }, {}, 'US', []],
   ['an obligation of the flow to its node, where the person is not', slowly, { pod: { pinnedRegions: ['US'] } }, 'EU', []],
+  ['a second approval of transfers to its node’s region', { ...slowly, operationTypes: ['Transfer'], obligations: [{ type: 'second-approval', parameters: {} }] }, { pod: { pinnedRegions: ['US'] } }, 'EU', []],
+  ['an obligation of its own operation, for who may be anywhere', { ...slowly, operationTypes: ['Analyze'] }, { data: { operationType: 'Analyze' } }, 'nowhere', ['ObligationUnkept']],
 ])('a connection to a pod under %s', async (_what, rule, given, region, guards) => {
   const context = testContext(new ScriptedChain(policySet({ policies: [], rules: [aTrafficRule('open', { priority: 1 }), aTrafficRule('one', { ...rule, priority: 2 })] })));
   context.client.records.set(stateKeys.admission('cart-uid'), { facts: someFacts(given), policyHeight: 5, verdictId: '', height: 1 });

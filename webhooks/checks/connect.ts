@@ -67,7 +67,7 @@ function guardsOf(set: PolicySet, facts: AdmissionFacts, { admitted, operationTy
   const own = asked.flatMap((one) => regions.flatMap((region) => alsoAs(operationType, set, one, region)));
   const red = own.find(({ violation }) => violation)?.violation;
   if (red) return [red];
-  const flows = [...[recorded, ...there].flatMap((verdict) => verdict.flows), ...own.map(({ flow }) => flow)].filter(({ destinationRegion }) => regions.includes(destinationRegion));
+  const flows = [...[recorded, ...there].flatMap((verdict) => verdict.flows).filter(({ destinationRegion }) => regions.includes(destinationRegion)), ...own.map(({ flow }) => flow)];
   const unkept = flows.map(({ obligations }) => obligations.filter((obligation) => !isKept(obligation, admitted, facts.time))).find((found) => found.length > 0) ?? [];
   return unkept.map(({ type, rule }) => guard('ObligationUnkept', `TrafficRule ${rule} lets the pod's data go there only under ${type}, which nothing enforces for a connection through the API server`, 'connect from a region to which the flow is Green'));
 }

@@ -1,7 +1,7 @@
 // Voters are told of the pods that the operator would move or cut off.
 import { expect, it } from 'vitest';
 import { GovernedChain, governedGenesis } from '../../testing/governedChain.js';
-import { policyPut } from '../../testing/samplePayloads.js';
+import { podFacts, policyPut } from '../../testing/samplePayloads.js';
 
 it.each<[string, object]>([
   ['its region', { match: { destinationRegions: ['EU'] }, requirement: { expression: 'data.classification == "Public"' } }],
@@ -15,4 +15,24 @@ it.each<[string, object]>([
     return chain.propose({ kind: 'PolicyChange', changes: [{ do: 'putPolicy', name: 'p', spec }] }).details;
   };
   expect([changedUnder(1), changedUnder(2)]).toMatchObject([{ affected: { changed: 0 } }, { affected: { changed: 1, list: [{ from: 'Green', to: 'Red' }] } }]);
+});
+
+it('but not where the policies in force would make that take a block too long; these can still be voted away', () => {
+  const chain = new GovernedChain(governedGenesis({ protocol: 2 }));
+  const images = Array.from({ length: 200 }, (_, index) => `registry.bank.example/${'x'.repeat(450)}:${index}`);
+  const specOf = (expression: string) => ({ ...policyPut().spec, rules: [{ name: 'r', clause: { text: 'c' }, match: {}, requirement: { expression } }] });
+  const propose = () => chain.propose({ kind: 'PolicyChange', changes: [{ do: 'putPolicy', name: 'p', spec: specOf('node.operator == "aa"') }] }).details;
+  const run = (from: number, to: number) => {
+    for (let index = from; index < to; index++) {
+      chain.admit(`pod-${index}`, { pod: { ...podFacts(`pod-${index}`).pod!, images, cpuMillis: 1, memoryBytes: 1 } });
+      chain.place(`pod-${index}`);
+    }
+  };
+  const dear = specOf('node.name == "" || pod.images.all(i, i.contains("a") && i.contains("b") && i.contains("e") && i.contains("x"))');
+  expect(chain.run('operator', 'policy.put', { ...policyPut('dear'), spec: dear })).toMatchObject({ outcome: 'applied' });
+  run(0, 1);
+  expect(propose()).toMatchObject({ affected: { evaluated: 1, changed: 1 } });
+  run(1, 100);
+  expect(propose()).toMatchObject({ affected: { evaluated: 100, changed: 0 } });
+  expect(chain.propose({ kind: 'PolicyChange', changes: [{ do: 'removePolicy', name: 'dear' }] })).toMatchObject({ outcome: 'applied' });
 });

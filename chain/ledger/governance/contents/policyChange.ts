@@ -29,31 +29,45 @@ function apply(state: Overlay, block: BlockContext, { changes }: Content, id: st
   return `${changes.map(({ do: what, name }) => `${what} ${name}`).join(', ')}: in force from block ${block.height + 1} on`;
 }
 
+interface Running {
+  pod: SchedulingDecision['pod'];
+  facts: AdmissionFacts;
+  node: NodeRecord | undefined;
+}
+
 function affected(state: Overlay, block: BlockContext, { changes }: Content): AffectedWorkloads {
   const before = block.policy.set;
   const after = changes.reduce(changedPolicies, before);
   const list: AffectedWorkloads['list'] = [];
-  const isNew = protocolAt(state, block.height) >= 2;
-  const decisions = runningPods(state);
-  const nodes = new Map([...new Set(decisions.map(({ targetNode }) => targetNode))].map((name) => [name, state.read<NodeRecord>(stateKeys.node(name))]));
-  const running = decisions.map(({ pod, targetNode }) => {
+  const running = runningPods(state).map(({ pod, targetNode }): Running => {
     const facts = { ...state.read<AdmissionRecord>(stateKeys.admission(pod.uid))!.facts, time: block.timestamp };
-    const node = nodes.get(targetNode);
-    // Version 1 did not see what rules say of its node, or of the flow to it.
-    return { pod, region: node?.region, ...(isNew && node ? { facts: pinnedTo(node.region, facts), there: { node } } : { facts, there: {} }) };
+    return { pod, facts, node: state.read<NodeRecord>(stateKeys.node(targetNode)) };
   });
-  const requests = running.map(({ facts }) => facts);
-  const bounds = isNew ? boundsOf(before.agreements, requests, [...nodes.values()].filter((node) => node !== undefined)) : undefined;
-  if (bounds) mustBeCheap(changes, requests, bounds);
+  const { bounds, onNodes = false } = protocolAt(state, block.height) >= 2 ? weighed(before, changes, running) : {};
   let changed = 0;
-  for (const { pod, region, facts, there } of running) {
-    const lightUnder = (set: PolicySet) => lightOf(evaluate(set, facts, { bounds, ...there }), region);
+  for (const one of running) {
+    const { pod, facts, node } = one;
+    const lightUnder = (set: PolicySet) => lightOf(onNodes && node ? evaluate(set, placed(one), { bounds, node }) : evaluate(set, facts, { bounds }), node?.region);
     const [from, to] = [lightUnder(before), lightUnder(after)];
     if (from === to) continue;
     changed += 1;
     if (list.length < MAX_LISTED) list.push({ pod, from, to });
   }
   return { evaluated: running.length, changed, list };
+}
+
+const placed = ({ facts, node }: Running): AdmissionFacts => (node ? pinnedTo(node.region, facts) : facts);
+
+/** `onNodes`: what rules say of a pod's node, and of the flow to it, is asked too. Where those in force make that too dear it is left out: a refusal would keep them from being voted away. */
+function weighed({ agreements, policies, rules }: PolicySet, changes: readonly PolicyChange[], running: readonly Running[]): { bounds?: Bounds; onNodes?: boolean } {
+  const [admitted, there] = [running.map(({ facts }) => facts), running.map(placed)];
+  const nodes = new Map(running.flatMap(({ node }) => (node ? [[node.name, node] as const] : [])));
+  const bounds = boundsOf(agreements, there, [...nodes.values()]);
+  // They are asked before and after the change.
+  const onNodes = 2 * costOfVerdicts([...policies, ...rules].map(({ spec }) => spec), there, bounds) <= MAX_STEPS;
+  const [requests, theirs] = onNodes ? [there, bounds] : [admitted, boundsOf(agreements, admitted, [])];
+  mustBeCheap(changes, requests, theirs);
+  return { bounds: theirs, onNodes };
 }
 
 /** What is in force was weighed when it was taken in; this comes from anybody, and is evaluated for all pods at once. */
