@@ -1,5 +1,6 @@
 import path from 'node:path';
 import { beforeEach, expect, it, vi } from 'vitest';
+import { sample } from '../../api/testing/samples.js';
 import { KubeError } from '../../kube/kubeError.js';
 import { aCluster, anAgreement, anException, aPolicy, aPolicySet, aRule, aTrafficRule, euOnly, NOON, someFacts } from '../../policy/testing/builders.js';
 import type { PolicySet } from '../../policy/types.js';
@@ -27,7 +28,7 @@ beforeEach(() => void (world = usual()));
 const records: Record<string, object> = {
   'admission/': { facts: someFacts({ data: { classification: 'Internal' } }) },
   'decision/': { pod: { uid: 'uid-1' }, targetNode: 'eu-1', state: 'Running' },
-  'node/': { name: 'eu-1', region: 'EU', zone: 'a', labels: {} },
+  'node/': { name: 'eu-1', region: 'EU', zone: 'a', labels: {}, attested: { keyHash: 'aa', pcrs: {}, time: NOON } },
 };
 const client = { policySet: () => world.set, head: () => ({ timestamp: NOON }), listState: (prefix: string) => Promise.resolve([{ value: records[prefix] }]) };
 /** One item on each page. */
@@ -72,6 +73,12 @@ const nightly = (given: Parameters<typeof aTrafficRule>[1] = {}) => aTrafficRule
 it('tells at noon what a rule would do at night, and from when', async () => {
   expect(await diff(manifest('TrafficRule', nightly()))).toEqual({ exitCode: 1, text: '1 running pod would turn Red' });
   expect((await diff(manifest('TrafficRule', nightly({ destination: { regions: ['US'] } })))).text).toMatch(/LOSES FLOWS TO +FROM\n.* US, outside +22:00 UTC\n/);
+});
+
+it('does not take TPM quotes for too old by then', async () => {
+  const attestation = { classifications: ['Internal' as const], pcrs: [], keys: [], maxAgeSeconds: 3_600 };
+  world.set = aPolicySet({ rules: [nightly({ destination: { regions: ['APAC'] } })] });
+  expect(await diff(manifest('EncCluster', { ...aCluster('eu-cluster'), spec: { ...sample('EncCluster').spec, attestation } }))).toMatchObject({ exitCode: 0, text: expect.stringContaining('no light changes') as string });
 });
 
 it('tells the gravest change of the day, and no time of one that holds at once', async () => {

@@ -6,6 +6,8 @@ import type { KubeApi } from '../../kube/kubeApi.js';
 import { KubeError } from '../../kube/kubeError.js';
 import { RESOURCES, type KubeObject } from '../../kube/kubeObject.js';
 import { wantedChild } from '../workload/child.js';
+import { isLeft } from '../journal/deed.js';
+import { childDeed } from './childDeed.js';
 import { carryOut, type Hands } from './carryOut.js';
 
 const ownedBy = (uid: string) => [{ apiVersion: 'enc.metanode.io/v1alpha1', kind: 'Workload', name: 'web', uid }] satisfies OwnerReference[];
@@ -75,6 +77,17 @@ describe('the template of a Deployment', () => {
     ['the Workload has changed', former],
     ['the operator was upgraded', { metadata: { name: 'web' } }],
   ])('keeps what others have added when %s', async (_when, live) => expect(await written(live)).toEqual([object]));
+
+  const rolledBack = { metadata: { ...object.metadata, generation: 3, annotations: former.metadata.annotations ?? {} } };
+
+  it('is left to the apply, which names the field, where it has one that there is not', async () => {
+    expect(await written(rolledBack, 'strict decoding error: unknown field')).toEqual([whole[0], object]);
+  });
+
+  it('is seen to be put back by the next leader, however many generations that took', () => {
+    const { trace } = childDeed(sample('Workload'), { do: 'apply', resource: RESOURCES.Deployment, object, live: rolledBack });
+    expect([rolledBack, object].map(({ metadata }, index) => isLeft(trace, { metadata: { ...metadata, generation: 4 + index } }))).toEqual([false, true]);
+  });
 
   it('is put back whole where it is invalid with what others have written, and for nothing else that is', async () => {
     expect(await written(object, 'spec.template.spec.containers[0].readinessProbe.tcpSocket: Forbidden: may not specify more than 1 handler type')).toEqual([object, ...whole]);

@@ -32,6 +32,11 @@ export const othersOwn = (kind: string, { namespace, name }: ObjectMeta): string
 /** Fields of a pod template are not in the schema of a Workload, and the API server tells of them as of a fault of its own. */
 const UNDECLARED = /\.(spec\.\S+): field not declared in schema/g;
 
+/** A patch is answered with the whole object; the apply that follows names the field. */
+function unlessUndeclared(error: unknown): void {
+  if (!isKubeError(error, 'Invalid') || !error.message.includes('strict decoding error')) throw error;
+}
+
 async function applyChild({ api }: Hands, resource: ResourceType, object: KubeObject): Promise<KubeObject> {
   try {
     return await serverSideApply<KubeObject>(api, resource, object);
@@ -72,7 +77,7 @@ async function carryOutStep(hands: Hands, step: Step, resource: ResourceType, ob
       outcome.released = true;
       return;
     case 'apply': {
-      if (step.live && step.resource === RESOURCES.Deployment && isRolledBack(step.live)) await replaceTemplate(hands.api, step.object);
+      if (step.live && step.resource === RESOURCES.Deployment && isRolledBack(step.live)) await replaceTemplate(hands.api, step.object).catch(unlessUndeclared);
       const now = await applyChild(hands, step.resource, step.object);
       outcome.applied.push(now);
       if (!step.live || step.live.metadata.generation !== now.metadata.generation) outcome.actions.push(actionOf(step));

@@ -1,5 +1,6 @@
 // What a step does to a Deployment or Job, as the journal keeps it. Pure.
 import type { Resource } from '../../api/index.js';
+import { TEMPLATE_MARK } from '../../api/labels.js';
 import type { Deed, Trace } from '../journal/deed.js';
 import type { ChildStep } from './plan.js';
 
@@ -13,7 +14,10 @@ export function actionOf(step: ChildStep): string {
 function traceOf(step: ChildStep, owner: string): Pick<Trace, 'uid' | 'has'> {
   if (step.do === 'delete') return { uid: step.object.metadata.uid, has: 'gone' };
   if (!step.live) return { has: { metadata: { ownerReferences: [{ uid: owner }] } } };
-  const { uid, generation = 0 } = step.live.metadata;
+  const { uid, generation = 0, annotations } = step.live.metadata;
+  const mark = step.object.metadata.annotations?.[TEMPLATE_MARK];
+  // A template that is put back whole takes two generations.
+  if (mark !== undefined && mark !== annotations?.[TEMPLATE_MARK]) return { uid, has: { metadata: { annotations: { [TEMPLATE_MARK]: mark } } } };
   return { uid, has: { metadata: { generation: generation + 1 } } };
 }
 

@@ -138,6 +138,7 @@ describe('volumes that were made beforehand', () => {
     ['by a former leader', { claimRef: { ...forData, uid: 'data' }, phase: 'Bound' }, 'us-1'],
     ['but for a former one of its name', { claimRef: { ...forData, uid: 'former' }, phase: 'Released' }, 'eu-1'],
     ['but in another namespace', { claimRef: { ...forData, namespace: 'shop' } }, 'eu-1'],
+    ['but of other attributes', { claimRef: forData, volumeAttributesClassName: 'gold' }, 'eu-1'],
     ['but too small', { claimRef: forData, capacity: { storage: '1Gi' } }, 'eu-1'],
   ])('say where a pod goes if one is kept for its claim: %s', async (_how, kept, node) => {
     const { api } = stand(disk('free', 'eu-1'), disk('kept', 'us-1', kept));
@@ -147,7 +148,9 @@ describe('volumes that were made beforehand', () => {
   it('are not taken for a claim that one is kept for, whose pod waits until the two are bound', async () => {
     const { api, patch } = stand(disk('free', 'eu-1'), disk('other', 'us-1'), disk('kept', 'us-1', { claimRef: forData }));
     await expect(claimVolumes(api, podWith(claim('data')), 'eu-1', new Map())).rejects.toThrow('cannot be used on node eu-1');
+    const get = vi.spyOn(api, 'get');
     await expect(claimVolumes(api, podWith(claim('data')), 'us-1', new Map())).rejects.toMatchObject({ code: 'VolumePending', message: expect.stringContaining('has not bound them yet') as string });
+    expect(get.mock.calls.filter(([path]) => path.endsWith('/data'))).toHaveLength(2);
     expect(patch).not.toHaveBeenCalled();
   });
 

@@ -138,11 +138,11 @@ async function chosenOn(api: Pick<KubeApi, 'get'>, claims: readonly Claim[], nod
 }
 
 /** Kubernetes binds a claim within a second when a volume names it with its uid. Rejects with VolumePending. */
-async function whenBound(api: Pick<KubeApi, 'get'>, { metadata: { name, namespace } }: Claim): Promise<Claim> {
-  for (let tries = 0; tries < BOUND_TRIES; tries++) {
+async function whenBound(api: Pick<KubeApi, 'get'>, { metadata: { name, namespace } }: Claim, most: number): Promise<Claim> {
+  for (let tries = 0; tries < most; tries++) {
+    if (tries > 0) await sleep(BOUND_EVERY_MS);
     const now = await api.get<Claim>(RESOURCES.PersistentVolumeClaim.path(name, namespace));
     if (now.status?.phase === 'Bound') return now;
-    await sleep(BOUND_EVERY_MS);
   }
   throw new VolumePending(`a PersistentVolume is kept for PersistentVolumeClaim ${name}, and Kubernetes has not bound them yet: kubectl describe pvc ${name} -n ${namespace} says what it waits for`);
 }
@@ -178,12 +178,14 @@ export async function claimVolumes(api: Pick<KubeApi, 'get' | 'patch'>, pod: Pod
   const other = toMake.find((claim) => (selectedFor(claim) ?? node) !== node);
   if (other) throw new VolumePending(`the volume of PersistentVolumeClaim ${other.metadata.name} is being made for node ${selectedFor(other)}`);
   users?.take(claims, pod);
-  for (const { claim: { metadata: { namespace, name, uid } }, volume } of await chosenOn(api, toChoose, node, taken)) {
+  const chosen = await chosenOn(api, toChoose, node, taken);
+  for (const { claim: { metadata: { namespace, name, uid } }, volume } of chosen) {
     const claimRef = { apiVersion: 'v1', kind: 'PersistentVolumeClaim', namespace, name, uid };
     await change(api, RESOURCES.PersistentVolume, volume, { [BOUND_BY_CONTROLLER]: 'yes' }, { spec: { claimRef } });
   }
   for (const claim of toMake) if (selectedFor(claim) === undefined) await change(api, RESOURCES.PersistentVolumeClaim, claim, { [SELECTED_NODE]: node });
   const bound: Claim[] = [];
-  for (const claim of toChoose) bound.push(await whenBound(api, claim));
+  // Only the pod that took a volume waits here: all pods of its claim would ask again and again.
+  for (const claim of toChoose) bound.push(await whenBound(api, claim, chosen.some((one) => one.claim === claim) ? BOUND_TRIES : 1));
   await mustBeReached(api, bound, node);
 }

@@ -19,6 +19,7 @@ interface Offered {
   storageClassName?: string;
   accessModes?: string[];
   volumeMode?: string;
+  volumeAttributesClassName?: string;
 }
 export interface PersistentVolume extends KubeObject {
   spec?: Offered & { claimRef?: { namespace?: string; name?: string; uid?: string }; capacity?: { storage?: string }; nodeAffinity?: { required?: { nodeSelectorTerms?: NodeSelectorTermLike[] } } };
@@ -49,10 +50,12 @@ function bytesOf(storage = '0', tooLarge = LARGEST_QUANTITY): number {
 const sizeOf = ({ spec }: PersistentVolume) => bytesOf(spec?.capacity?.storage);
 const askedOf = ({ spec }: Claim) => bytesOf(spec?.resources?.requests?.storage, Infinity);
 
+const attributesOf = ({ volumeAttributesClassName = '' }: Offered) => volumeAttributesClassName;
+
 function fits(volume: PersistentVolume, claim: Claim): boolean {
   const [{ spec = {} }, { spec: wanted = {} }] = [volume, claim];
   if ((spec.volumeMode ?? 'Filesystem') !== (wanted.volumeMode ?? 'Filesystem') || sizeOf(volume) < askedOf(claim)) return false;
-  return (wanted.accessModes ?? []).every((mode) => spec.accessModes?.includes(mode));
+  return attributesOf(spec) === attributesOf(wanted) && (wanted.accessModes ?? []).every((mode) => spec.accessModes?.includes(mode));
 }
 
 const suits = (volume: PersistentVolume, claim: Claim): boolean =>

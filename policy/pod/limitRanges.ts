@@ -7,13 +7,20 @@ export interface LimitRangeLike {
   spec?: { limits?: { type?: string; default?: Amounts; defaultRequest?: Amounts; max?: Amounts; min?: Amounts }[] };
 }
 
+/** More kinds of resources than any pod is admitted with. */
+const MOST_KINDS = 128;
+/** The last counts. */
+const merged = (all: readonly (Amounts | undefined)[]): Amounts => Object.fromEntries([...new Map(all.flatMap((amounts) => Object.entries(amounts ?? {})))].slice(0, MOST_KINDS));
+
 export function withLimitRanges(spec: PodSpecLike, ranges: readonly LimitRangeLike[]): PodSpecLike {
-  const items = ranges.flatMap((range) => range.spec?.limits ?? []);
-  const filled = (container: ContainerLike): ContainerLike =>
-    items.filter(({ type }) => type === 'Container').reduce((given, item) => {
-      const { limits, requests } = given.resources ?? {};
-      const usual = { ...item.max, ...item.default };
-      return { ...given, resources: { limits: { ...usual, ...limits }, requests: { ...item.min, ...usual, ...item.defaultRequest, ...limits, ...requests } } };
-    }, container);
-  return withContainers(spec, filled);
+  const items = ranges.flatMap((range) => range.spec?.limits ?? []).filter(({ type }) => type === 'Container').toReversed();
+  if (items.length === 0) return spec;
+  const usualLimits = merged(items.flatMap((item) => [item.max, item.default]));
+  const usualRequests = merged(items.flatMap((item) => [item.min, item.max, item.default, item.defaultRequest]));
+  return withContainers(spec, (container: ContainerLike): ContainerLike => {
+    const { limits = {}, requests = {} } = container.resources ?? {};
+    // A template's form is open: what is no map is refused when it is read.
+    if (typeof limits !== 'object' || typeof requests !== 'object') return container;
+    return { ...container, resources: { limits: { ...usualLimits, ...limits }, requests: { ...usualRequests, ...limits, ...requests } } };
+  });
 }
