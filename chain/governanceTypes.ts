@@ -60,6 +60,8 @@ export interface AffectedWorkloads {
   changed: number;
   /** The first MAX_LISTED of them. */
   list: { pod: ObjectReference; from: string; to: string }[];
+  /** What rules say of a pod's node, or of the flow to it, was too dear to ask; since protocol version 2, for version 1 never asks it. */
+  withoutNodes?: true;
 }
 export interface ProposalRecord {
   id: string;

@@ -232,6 +232,7 @@ spec:
                   properties:
                     evaluated: { type: integer, format: int64, minimum: 0 }
                     changed: { type: integer, format: int64, minimum: 0 }
+                    withoutNodes: { type: boolean, description: 'What rules say of their nodes was not asked, so more may change: run kubectl enc diff-policy.' }
                     pods:
                       type: array
                       maxItems: 100

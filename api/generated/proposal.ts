@@ -167,5 +167,7 @@ export interface SignedVote {
 export interface AffectedPods {
   evaluated: number;
   changed: number;
+  /** What rules say of their nodes was not asked, so more may change: run kubectl enc diff-policy. */
+  withoutNodes?: boolean;
   pods?: string[];
 }

@@ -18,6 +18,8 @@ import { startingWith, wholeId } from './wholeId.js';
 import { withChain } from './withChain.js';
 import { yamlDocument } from './yamlInput.js';
 
+const WITHOUT_NODES = ', or more: what rules say of their nodes was not asked, which kubectl enc diff-policy does';
+
 export function addProposalCommands(program: Command, print: Print): void {
   const proposals = program.command('proposals').description('proposals, the newest first; with an id, one of them whole').argument('[id]', 'a proposal, or the beginning of its id');
   outputOption(chainOptions(proposals)).action(async (id: string | undefined, flags: CommonFlags) => {
@@ -122,6 +124,6 @@ export function proposalText(record: ProposalRecord, set: ValidatorSet): string 
     ['approvals', standing(record, set)],
     ...(outcome === '' ? [] : [['outcome', outcome] as [string, string]]),
   ];
-  const touched = affected === null ? '' : `\n\n${affected.changed} of ${affected.evaluated} running pods would get another light${affected.list.map(({ pod, from, to }) => `\n  ${pod.namespace}/${pod.name}: ${from} → ${to}`).join('')}`;
+  const touched = affected === null ? '' : `\n\n${affected.changed} of ${affected.evaluated} running pods would get another light${affected.withoutNodes ? WITHOUT_NODES : ''}${affected.list.map(({ pod, from, to }) => `\n  ${pod.namespace}/${pod.name}: ${from} → ${to}`).join('')}`;
   return `${facts(known)}${touched}`;
 }

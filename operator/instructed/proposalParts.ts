@@ -34,7 +34,7 @@ function shown(record: ProposalRecord): Omit<ProposalStatus, 'conditions'> {
     ...(executesAt === null ? {} : { executesAt: timeOf(executesAt) }),
     ...(outcome === '' ? {} : { outcome }),
     ...(affected
-      ? { affected: { evaluated: affected.evaluated, changed: affected.changed, pods: affected.list.map(({ pod, from, to }) => `${pod.namespace}/${pod.name}: ${from} → ${to}`) } }
+      ? { affected: { evaluated: affected.evaluated, changed: affected.changed, ...(affected.withoutNodes && { withoutNodes: true }), pods: affected.list.map(({ pod, from, to }) => `${pod.namespace}/${pod.name}: ${from} → ${to}`) } }
       : {}),
   };
 }

@@ -33,6 +33,17 @@ it('but not where the policies in force would make that take a block too long; t
   run(0, 1);
   expect(propose()).toMatchObject({ affected: { evaluated: 1, changed: 1 } });
   run(1, 100);
-  expect(propose()).toMatchObject({ affected: { evaluated: 100, changed: 0 } });
+  expect(propose()).toMatchObject({ affected: { evaluated: 100, changed: 0, withoutNodes: true } });
   expect(chain.propose({ kind: 'PolicyChange', changes: [{ do: 'removePolicy', name: 'dear' }] })).toMatchObject({ outcome: 'applied' });
+});
+
+it('nor where more rules are in force than can be weighed', () => {
+  const chain = new GovernedChain(governedGenesis({ protocol: 2 }));
+  const spec = { ...policyPut().spec, rules: Array.from({ length: 64 }, (_, index) => ({ name: `r${index}`, clause: { text: 'c' }, match: {}, requirement: { regions: ['EU' as const] } })) };
+  const affectedUnder = (from: number, to: number) => {
+    for (let index = from; index < to; index++) chain.run('operator', 'policy.put', { ...policyPut(`p${index}`), spec });
+    return (chain.propose({ kind: 'PolicyChange', changes: [{ do: 'removePolicy', name: 'p0' }] }).details as { affected: object }).affected;
+  };
+  expect(affectedUnder(0, 15)).not.toHaveProperty('withoutNodes');
+  expect(affectedUnder(15, 16)).toHaveProperty('withoutNodes');
 });

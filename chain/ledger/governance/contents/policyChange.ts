@@ -18,6 +18,8 @@ const MAX_LISTED = 200;
 const MAX_EVALUATED = 5_000;
 /** For all running pods together, since protocol version 2; a step takes up to 0.2 µs. */
 const MAX_STEPS = 4_000_000;
+/** Rules in force: to weigh more would itself take too long, also for a proposal that is refused. */
+const MAX_WEIGHED = 1_000;
 
 function check(state: Overlay, block: BlockContext, { changes }: Content): void {
   if (changes.length === 0) throw new Refusal('InvalidProposal', 'content.changes is empty; name a policy or rule');
@@ -43,7 +45,7 @@ function affected(state: Overlay, block: BlockContext, { changes }: Content): Af
     const facts = { ...state.read<AdmissionRecord>(stateKeys.admission(pod.uid))!.facts, time: block.timestamp };
     return { pod, facts, node: state.read<NodeRecord>(stateKeys.node(targetNode)) };
   });
-  const { bounds, onNodes = false } = protocolAt(state, block.height) >= 2 ? weighed(before, changes, running) : {};
+  const { bounds, onNodes } = protocolAt(state, block.height) >= 2 ? weighed(before, changes, running) : {};
   let changed = 0;
   for (const one of running) {
     const { pod, facts, node } = one;
@@ -53,7 +55,7 @@ function affected(state: Overlay, block: BlockContext, { changes }: Content): Af
     changed += 1;
     if (list.length < MAX_LISTED) list.push({ pod, from, to });
   }
-  return { evaluated: running.length, changed, list };
+  return { evaluated: running.length, changed, list, ...(onNodes === false ? { withoutNodes: true } : {}) };
 }
 
 const placed = ({ facts, node }: Running): AdmissionFacts => (node ? pinnedTo(node.region, facts) : facts);
@@ -63,8 +65,9 @@ function weighed({ agreements, policies, rules }: PolicySet, changes: readonly P
   const [admitted, there] = [running.map(({ facts }) => facts), running.map(placed)];
   const nodes = new Map(running.flatMap(({ node }) => (node ? [[node.name, node] as const] : [])));
   const bounds = boundsOf(agreements, there, [...nodes.values()]);
+  const isFew = policies.reduce((sum, { spec }) => sum + spec.rules.length, rules.length) <= MAX_WEIGHED;
   // They are asked before and after the change.
-  const onNodes = 2 * costOfVerdicts([...policies, ...rules].map(({ spec }) => spec), there, bounds) <= MAX_STEPS;
+  const onNodes = isFew && 2 * costOfVerdicts([...policies, ...rules].map(({ spec }) => spec), there, bounds) <= MAX_STEPS;
   const [requests, theirs] = onNodes ? [there, bounds] : [admitted, boundsOf(agreements, admitted, [])];
   mustBeCheap(changes, requests, theirs);
   return { bounds: theirs, onNodes };
