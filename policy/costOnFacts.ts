@@ -41,8 +41,8 @@ function grow(extent: Extent, value: unknown): void {
   }
 }
 
-/** As large as the largest of the requests, and of the nodes that they are judged on, in each part. Without `nodes`, these may be any. */
-export function boundsOf(agreements: PolicySet['agreements'], requests: readonly AdmissionFacts[], nodes?: readonly NodeFacts[]): Bounds {
+/** As large as the largest of the requests, and of the nodes that they are judged on, in each part. */
+export function boundsOf(agreements: PolicySet['agreements'], requests: readonly AdmissionFacts[], nodes: readonly NodeFacts[]): Bounds {
   const byName = new Map(agreements.map((agreement) => [agreement.name, agreement]));
   const { flow, ...recorded } = BOUNDS;
   const extents = Object.entries(recorded).map(([name, bound]) => [name, nothing(bound)] as const);
@@ -52,8 +52,8 @@ export function boundsOf(agreements: PolicySet['agreements'], requests: readonly
     for (const [name, extent] of extents) grow(extent, context[name]);
   }
   const bounds = Object.fromEntries(extents);
-  for (const node of nodes ?? []) grow(bounds.node!, node);
-  return { ...bounds, ...(nodes ? {} : { node: BOUNDS.node! }), flow: flow! };
+  for (const node of nodes) grow(bounds.node!, node);
+  return { ...bounds, flow: flow! };
 }
 
 /** Characters of a rule that take a step to match and to report. */

@@ -68,7 +68,7 @@ describe('the meter', () => {
   });
 
   const usual = asked({ pod: { labels: { app: 'web' }, images: ['nginx'], containers: [{ name: 'web', image: 'nginx' }] } });
-  it.each([['the largest', largestInput(), BOUNDS], ['usual', usual, boundsOf([], [usual.facts])]])('counts no random expression on %s facts as twice its estimate', (_, input, bounds) => {
+  it.each([['the largest', largestInput(), BOUNDS], ['usual', usual, boundsOf([], [usual.facts], [])]])('counts no random expression on %s facts as twice its estimate', (_, input, bounds) => {
     const types = fc.constantFrom<Type>('bool', 'bool', 'int', 'string', 'list<string>', 'list<bool>');
     const texts = fc.tuple(types, fc.integer({ min: 1, max: 4 }), fc.infiniteStream(fc.noBias(fc.nat()))).map(([type, depth, numbers]) => randomExpression(type, (count) => (numbers.next().value as number) % count, depth));
     const isPaidFor = (text: string) => {
@@ -102,11 +102,11 @@ describe('an expression that outruns its estimate', () => {
 
   it('is held to the smaller facts for which a proposal has paid, in policies and in rules', () => {
     const expression = 'pod.images.all(i, i != "")';
-    const bounds = boundsOf([], [someFacts({ pod: { images: ['a'] } })]);
+    const bounds = boundsOf([], [someFacts({ pod: { images: ['a'] } })], []);
     for (const members of [{ policies: asking(expression) }, { rules: [aTrafficRule('r', { light: 'Green', conditions: { expression } })] }]) {
       const set = { ...aPolicySet(members), protocol: 2 };
       expect(evaluate(set, facts, { bounds }).message).toContain('it was stopped after');
-      expect(evaluate(set, facts, { bounds: boundsOf([], [facts]) }).message).not.toContain('stopped');
+      expect(evaluate(set, facts, { bounds: boundsOf([], [facts], []) }).message).not.toContain('stopped');
     }
   });
 });

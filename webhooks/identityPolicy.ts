@@ -1,5 +1,5 @@
 // What the API server itself writes into pods before it asks anybody, where it can (MutatingAdmissionPolicy, Kubernetes 1.36): scheduler and cluster, which saves a call for each pod.
-import { EXEMPT_NAMESPACES, LABELS, SCHEDULER_NAME } from '../api/labels.js';
+import { EXEMPT_NAMESPACES, LABELS, NAME_LABEL, SCHEDULER_NAME } from '../api/labels.js';
 import type { KubeApi } from '../kube/kubeApi.js';
 import type { PolicySet } from '../policy/types.js';
 import { apply, CONFIGURATION, orNothing, locationOf, type OwnObject } from './ownObjects.js';
@@ -31,7 +31,7 @@ export function identityPolicies({ clusters }: Pick<PolicySet, 'clusters'>): Own
   const [cluster, ...others] = clusters;
   if (!cluster || others.length > 0) return [];
   const { matchLabels, matchExpressions = [] } = cluster.spec.enforcedNamespaceSelector;
-  const exempt = { key: 'kubernetes.io/metadata.name', operator: 'NotIn', values: [...EXEMPT_NAMESPACES] };
+  const exempt = { key: NAME_LABEL, operator: 'NotIn', values: [...EXEMPT_NAMESPACES] };
   const policy = {
     // What fails here is left to the webhook, which is asked about every pod that lacks its identity.
     failurePolicy: 'Ignore',

@@ -1,5 +1,5 @@
 // Makes the webhook configurations from the registry and keeps them as they should be in the API server.
-import { CONTROL_PLANE_NAMESPACES, GROUP, PERSONAL_NAMESPACE } from '../api/labels.js';
+import { CONTROL_PLANE_NAMESPACES, GROUP, NAME_LABEL, PERSONAL_NAMESPACE } from '../api/labels.js';
 import type { KubeApi } from '../kube/kubeApi.js';
 import { RESOURCES } from '../kube/kubeObject.js';
 import { REACHING_PATH } from './checks/hostVolume.js';
@@ -46,7 +46,7 @@ const ruleOf = ({ group, version, resource, scope, operations }: Registration) =
 
 /** By a label that the API server sets itself and nobody can change; nothing else opens. */
 const namespacesBy = (operator: 'In' | 'NotIn', { hostNamespaces = [] }: Known) => ({
-  matchExpressions: [{ key: 'kubernetes.io/metadata.name', operator, values: [...CONTROL_PLANE_NAMESPACES, ...hostNamespaces] }],
+  matchExpressions: [{ key: NAME_LABEL, operator, values: [...CONTROL_PLANE_NAMESPACES, ...hostNamespaces] }],
 });
 
 function hook(name: string, path: string, entries: readonly Registration[], { at, authority }: Reachable, more: object = {}) {

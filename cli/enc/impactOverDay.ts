@@ -8,7 +8,7 @@ const DAY_MS = 86_400_000;
 /** Every pod is judged twice at each. */
 const MAX_MOMENTS = 24;
 
-function boundsOf(rules: PolicySet['rules'], now: number): number[] {
+function windowEdges(rules: PolicySet['rules'], now: number): number[] {
   const found: number[] = [];
   for (let at = nextWindow({ rules }, now); at !== undefined && at < now + DAY_MS; at = nextWindow({ rules }, at)) found.push(at);
   return found;
@@ -18,7 +18,7 @@ function boundsOf(rules: PolicySet['rules'], now: number): number[] {
 export function laterMoments(before: PolicySet, after: PolicySet, now: number, warn: (text: string) => void): number[] {
   const rules = [...before.rules, ...after.rules];
   const changed = rules.filter((rule) => !before.rules.includes(rule) || !after.rules.includes(rule));
-  const all = [...new Set([...boundsOf(changed, now), ...boundsOf(rules, now)])];
+  const all = [...new Set([...windowEdges(changed, now), ...windowEdges(rules, now)])];
   if (all.length > MAX_MOMENTS) warn(`time windows begin or end at ${all.length} times of day, of which ${MAX_MOMENTS} are looked at; what would change only at the others is not shown`);
   return all.slice(0, MAX_MOMENTS).toSorted((a, b) => a - b);
 }

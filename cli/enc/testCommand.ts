@@ -42,7 +42,7 @@ export function addTestCommand(program: Command, print: Print): void {
     const chain = flags.policies ? undefined : await inForce(flags);
     const wanted = policiesOf([...(flags.policies ? readPolicies(flags.policies) : []), ...manifests], chain?.set);
     const applied = appliedAt(flags);
-    const set = chain ? withApproved(chain.set, withPinned(chain.set, wanted), applied) : withApproved(undefined, wanted, applied);
+    const set = withApproved(chain?.set, chain ? withPinned(chain.set, wanted) : wanted, applied);
     const judged = judgeAll(manifests, set, flags, chain ? await surroundingsOf(manifests, flags) : without(flags), chain?.nodes);
     if (judged.length > 0) print(report(judged, flags.output));
     const asked = judged.filter(({ skipped }) => !skipped).length;

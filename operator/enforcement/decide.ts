@@ -2,7 +2,7 @@
 import { RUNTIME_LABELS } from '../../api/labels.js';
 import { isReady, type Pod } from '../../kube/kubeObject.js';
 import { byText } from '../../policy/compiledPolicySet.js';
-import { isOver } from '../scheduler/decide.js';
+import { isOver, stays } from '../scheduler/decide.js';
 import type { Judgement } from './judge.js';
 
 /** On the old pod of a move: the uids of its controller's pods before the move, by which the one that takes its place is told. */
@@ -56,8 +56,6 @@ const isViolating = ({ remedy }: Judgement) => remedy !== 'none' && remedy !== '
 const isCut = ({ metadata }: Pod) => metadata.labels?.[RUNTIME_LABELS.cut] === 'true';
 const beforeOf = ({ metadata }: Pod): string[] => (metadata.annotations?.[BEFORE_ANNOTATION] ?? '').split(',');
 const sinceOf = ({ metadata }: Pod): number => Date.parse(metadata.annotations?.[SINCE_ANNOTATION] ?? '');
-/** What has ended, or is held by a finalizer, may be there for good. */
-const stays = (pod: Pod) => pod.metadata.deletionTimestamp === undefined && !isOver(pod);
 
 /** The pods that a ReplicaSet has, and those that are being moved from it, in the order in which that began. */
 function podsOf(controller: string, neighbours: readonly Pod[]): { own: Pod[]; underWay: Pod[] } {

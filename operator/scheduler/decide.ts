@@ -22,6 +22,9 @@ const nothing = (why: string): PodStep => ({ do: 'nothing', why });
 /** It runs no more, and never will. */
 export const isOver = ({ status }: Pod): boolean => status?.phase === 'Succeeded' || status?.phase === 'Failed';
 
+/** Neither ended nor being deleted: what has ended, or is held by a finalizer, may be there for good. */
+export const stays = (pod: Pod): boolean => pod.metadata.deletionTimestamp === undefined && !isOver(pod);
+
 /** It is being deleted, and a finalizer may keep it for ever. */
 export const isHeld = ({ metadata: { deletionTimestamp, finalizers = [] } }: Pod): boolean => deletionTimestamp !== undefined && finalizers.length > 0;
 
@@ -33,7 +36,7 @@ const outlived = ({ state, targetNode }: Followed): PodStep => ({ do: 'evict', r
 function followed(pod: Pod, decision: Followed): PodStep {
   const { phase, reason = '', message = '' } = pod.status ?? {};
   const why = [reason, message].filter(Boolean).join(': ') || `the pod's phase is ${phase}`;
-  if (hasEnded(decision)) return isOver(pod) || pod.metadata.deletionTimestamp !== undefined ? nothing(`its placement has ended: ${decision.state}`) : outlived(decision);
+  if (hasEnded(decision)) return stays(pod) ? outlived(decision) : nothing(`its placement has ended: ${decision.state}`);
   if (phase === 'Succeeded') return { do: 'transition', to: 'Completed', reason: why };
   if (phase === 'Failed') return { do: 'transition', to: 'Failed', reason: why };
   if (phase === 'Running' && decision.state === 'Scheduled') return { do: 'transition', to: 'Running', reason: why };

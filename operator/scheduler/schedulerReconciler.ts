@@ -20,7 +20,7 @@ import type { OperatorMetrics } from '../runtime/metrics.js';
 import { bindPod } from './bindPod.js';
 import { ClaimUsers } from './claimUsers.js';
 import { claimVolumes, volumeNodes } from './claimVolumes.js';
-import { decide, hasEnded, isHeld, isOver, type Followed, type PodStep } from './decide.js';
+import { decide, hasEnded, isHeld, stays, type Followed, type PodStep } from './decide.js';
 import { deletePod } from './deletePod.js';
 import { flowOf } from './flowOf.js';
 import type { PodShow } from './podShow.js';
@@ -271,7 +271,7 @@ export class SchedulerReconciler implements Reconciler {
   /** The victim's receipt first, then the pod: what it holds is free when it is gone. One that has its receipt and is still there was left by somebody who was stopped in between. */
   async #preempt({ metadata: { uid: podUid } }: Pod, victimUid: string): Promise<void> {
     const victim = this.sources.pod(victimUid);
-    if (!victim || victim.metadata.deletionTimestamp !== undefined || isOver(victim)) return;
+    if (!victim || !stays(victim)) return;
     const { code, reason, outcome, transactionId } = await this.sources.chain.send('placement.preempt', { podUid, victimUid });
     if (outcome !== 'applied') throw new SchedulingError(code, reason);
     if (code === 'Preempted') await this.sources.show.complain(victim, 'Preempted', `${reason} (receipt ${transactionId})`);
@@ -283,7 +283,7 @@ export class SchedulerReconciler implements Reconciler {
     if (ended) {
       // Perhaps because the pod did, which a copy of the cluster that is behind does not tell.
       const now = await this.#present(pod);
-      if (!now || isOver(now) || now.metadata.deletionTimestamp !== undefined) return { quiet: 'it has ended' };
+      if (!now || !stays(now)) return { quiet: 'it has ended' };
     }
     const failed = ended ? {} : await this.#transition(pod.metadata.uid, { do: 'transition', to: 'Failed', reason }, memory);
     const code = this.sources.lost(memory.decision!.targetNode) === undefined ? 'PlacementEnded' : 'NodeLost';

@@ -6,7 +6,7 @@ import { othersOwn } from '../reconcile/carryOut.js';
 import { registrationConditions } from '../reconcile/registration.js';
 import type { StatusPart } from '../reconcile/resourceReconciler.js';
 import { isReady, type Deployment, type Pod } from '../../kube/kubeObject.js';
-import { isOver } from '../scheduler/decide.js';
+import { stays } from '../scheduler/decide.js';
 import { NOT_ENFORCED, waitsFor } from './decide.js';
 import { MAX_DECISIONS, type SeenWorkload } from './gather.js';
 
@@ -78,7 +78,7 @@ function readiness(seen: SeenWorkload, ready: number): ConditionInput {
 
 export function status(seen: SeenWorkload): StatusPart<Workload> {
   const { object, record, refused, pods, decisions, preview } = seen;
-  const counted = object.spec.kind === 'Job' ? pods : pods.filter((pod) => !isOver(pod) && pod.metadata.deletionTimestamp === undefined);
+  const counted = object.spec.kind === 'Job' ? pods : pods.filter(stays);
   const readyReplicas = counted.filter(isReady).length;
   const [accepted, removed] = registrationConditions({ object, onLedger: record, refused }, '');
   const leaving = () => (pods.length === 0 ? removed! : { ...removed!, reason: 'PodsRemain', message: waitsFor(seen) });

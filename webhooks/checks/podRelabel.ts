@@ -1,7 +1,7 @@
 // Rules that refuse are not enforced on what runs: a pod that they would refuse with its new labels, or keep off its node, must not get them later.
 import { isDeepStrictEqual } from 'node:util';
 import { compilePolicySet, type CompiledBisoRule } from '../../policy/compiledPolicySet.js';
-import { evaluate, MAX_LISTED } from '../../policy/evaluate.js';
+import { evaluate, MAX_LISTED, pinnedTo } from '../../policy/evaluate.js';
 import { MOST_LABELS } from '../../policy/expressionVariables.js';
 import { selects } from '../../policy/labelSelector.js';
 import type { PodLike } from '../../policy/pod/podLike.js';
@@ -33,7 +33,7 @@ async function admittedAs(request: AdmissionRequest, context: CheckContext): Pro
 
 /** `facts` have the new labels. */
 function newRefusals(set: PolicySet, facts: AdmissionFacts, before: Labels, node: NodeFacts | undefined): Violation[] {
-  const pod = node ? { ...facts.pod!, pinnedRegions: [node.region] } : facts.pod!;
+  const pod = (node ? pinnedTo(node.region, facts) : facts).pod!;
   const refusals = (labels: Labels) =>
     evaluate(set, { ...facts, pod: { ...pod, labels } }, { whole: true, ...(node ? { node } : {}) }).violations.filter(({ kind, action }) => kind === 'BisoPolicy' && action === 'reject_workload');
   const known = refusals(before);

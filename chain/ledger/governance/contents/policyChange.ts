@@ -34,6 +34,8 @@ function apply(state: Overlay, block: BlockContext, { changes }: Content, id: st
 interface Running {
   pod: SchedulingDecision['pod'];
   facts: AdmissionFacts;
+  /** The same, in the region of its node. */
+  placed: AdmissionFacts;
   node: NodeRecord | undefined;
 }
 
@@ -43,13 +45,13 @@ function affected(state: Overlay, block: BlockContext, { changes }: Content): Af
   const list: AffectedWorkloads['list'] = [];
   const running = runningPods(state).map(({ pod, targetNode }): Running => {
     const facts = { ...state.read<AdmissionRecord>(stateKeys.admission(pod.uid))!.facts, time: block.timestamp };
-    return { pod, facts, node: state.read<NodeRecord>(stateKeys.node(targetNode)) };
+    const node = state.read<NodeRecord>(stateKeys.node(targetNode));
+    return { pod, facts, placed: node ? pinnedTo(node.region, facts) : facts, node };
   });
   const { bounds, onNodes } = protocolAt(state, block.height) >= 2 ? weighed(before, changes, running) : {};
   let changed = 0;
-  for (const one of running) {
-    const { pod, facts, node } = one;
-    const lightUnder = (set: PolicySet) => lightOf(onNodes && node ? evaluate(set, placed(one), { bounds, node }) : evaluate(set, facts, { bounds }), node?.region);
+  for (const { pod, facts, placed, node } of running) {
+    const lightUnder = (set: PolicySet) => lightOf(onNodes && node ? evaluate(set, placed, { bounds, node }) : evaluate(set, facts, { bounds }), node?.region);
     const [from, to] = [lightUnder(before), lightUnder(after)];
     if (from === to) continue;
     changed += 1;
@@ -58,11 +60,9 @@ function affected(state: Overlay, block: BlockContext, { changes }: Content): Af
   return { evaluated: running.length, changed, list, ...(onNodes === false ? { withoutNodes: true } : {}) };
 }
 
-const placed = ({ facts, node }: Running): AdmissionFacts => (node ? pinnedTo(node.region, facts) : facts);
-
 /** `onNodes`: what rules say of a pod's node, and of the flow to it, is asked too. Where those in force make that too dear it is left out: a refusal would keep them from being voted away. */
 function weighed({ agreements, policies, rules }: PolicySet, changes: readonly PolicyChange[], running: readonly Running[]): { bounds?: Bounds; onNodes?: boolean } {
-  const [admitted, there] = [running.map(({ facts }) => facts), running.map(placed)];
+  const [admitted, there] = [running.map(({ facts }) => facts), running.map(({ placed }) => placed)];
   const nodes = new Map(running.flatMap(({ node }) => (node ? [[node.name, node] as const] : [])));
   const bounds = boundsOf(agreements, there, [...nodes.values()]);
   const isFew = policies.reduce((sum, { spec }) => sum + spec.rules.length, rules.length) <= MAX_WEIGHED;
