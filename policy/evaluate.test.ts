@@ -83,6 +83,22 @@ describe('evaluate', () => {
     expect(verdictBy(1)).toMatchObject({ decision: 'allow', legal: { agreements: ['of-others', 'pay'] } });
   });
 
+  it('blames for leaving no region, since protocol version 2, only what limits the regions', () => {
+    const policies = [euOnly, aPolicy('size', { rules: [aRule({ requirement: { expression: 'true' } })] }), aPolicy('us', { rules: [aRule({ requirement: { regions: ['US'] } })] })];
+    const by = (protocol: number) => evaluate(aPolicySet({ policies, protocol }), someFacts()).violations;
+    expect(by(2)).toMatchObject([{ name: 'geographic-data-sovereignty, us', message: expect.stringMatching(/run in: geographic-data-sovereignty\/eu-data-stays-in-eu demands EU, us\/rule demands US$/) as string }]);
+    expect(by(1)).toMatchObject([{ name: 'geographic-data-sovereignty, size, us', message: expect.stringMatching(/run in$/) as string }]);
+    const agreed = evaluate(aPolicySet({ policies: policies.slice(1), agreements: [anAgreement('pay', { regions: ['EU'] })], protocol: 2 }), someFacts({ data: { agreements: ['pay'] } }));
+    expect(agreed.message).toContain('BisoPolicy us, pay: the policies and agreements that apply leave no region to run in: us/rule demands US, the agreements cover EU;');
+  });
+
+  it('names, since protocol version 2, the rule that would permit a flow that is Red by default', () => {
+    const nightly = (light: Light) => aTrafficRule('nightly', { light, conditions: { timeWindow: { from: '22:00', to: '04:00' } } });
+    const cure = (light: Light, protocol: number) => evaluate(aPolicySet({ rules: [nightly(light)], protocol }), someFacts({ data: { destinationRegions: ['US'] } })).violations[0]!.cure;
+    const plain = 'apply a TrafficRule that permits it, or keep the data in EU';
+    expect([cure('Green', 2), cure('Red', 2), cure('Green', 1)]).toEqual([`meet the timeWindow of TrafficRule nightly, ${plain}`, plain, plain]);
+  });
+
   it('lists what refuses, since protocol version 2, before what is only warned of', () => {
     const watching = Array.from({ length: 40 }, (_, i) => aPolicy(`a-${i}`, { violationAction: 'audit', rules: [aRule({ requirement: { expression: 'false' } })] }));
     const policies = [...watching, aPolicy('z', { enforcement: 'runtime', violationAction: 'terminate_connection', rules: [aRule({ requirement: { expression: 'false' } })] })];

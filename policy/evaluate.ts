@@ -1,5 +1,5 @@
 // The compliance pipeline: court → BISO → traffic light → verdict; a pure function of the policy set and the recorded facts (the plan: ComplianceEnforcementPipeline).
-import { evaluateBiso } from './biso/evaluateBiso.js';
+import { evaluateBiso, type BisoFinding } from './biso/evaluateBiso.js';
 import { compilePolicySet, type CompiledPolicySet } from './compiledPolicySet.js';
 import { checkAgreements, type LegalFinding } from './court/checkAgreements.js';
 import { allowMessage, describeViolation, refusalMessage } from './message.js';
@@ -18,6 +18,9 @@ interface Findings {
   flows: FlowDecision[];
   evaluated: RuleEvaluation[];
   allowedRegions: string[] | null;
+  narrowing: BisoFinding['narrowing'];
+  /** Those that the agreements cover. */
+  agreedRegions: string[] | null;
 }
 
 /** Where the data goes: every declared destination, and every region the pod pins itself to. */
@@ -85,21 +88,28 @@ function evaluateData(policies: CompiledPolicySet, facts: AdmissionFacts, circum
     flows: flows.map(({ flow }) => flow),
     evaluated: listRules([...biso.evaluated, ...byRule.map(flowEvaluation)], notMatching),
     allowedRegions: court.regions === null ? biso.allowedRegions : narrow(biso.allowedRegions, court.regions),
+    narrowing: biso.narrowing,
+    agreedRegions: court.regions,
   };
 }
 
-const NOTHING_ASKED: Findings = { legal: { compliant: true, agreements: [], reason: 'no data is concerned' }, violations: [], flows: [], evaluated: [], allowedRegions: null };
+const NOTHING_ASKED: Findings = { legal: { compliant: true, agreements: [], reason: 'no data is concerned' }, violations: [], flows: [], evaluated: [], allowedRegions: null, narrowing: [], agreedRegions: null };
 
 /** Required regions and agreements that have none in common leave no place at all, which is a refusal rather than a pod that waits for ever. */
-function nowhere({ allowedRegions, evaluated, legal }: Findings): Violation[] {
+function nowhere(set: PolicySet, { allowedRegions, evaluated, legal, narrowing, agreedRegions }: Findings): Violation[] {
   if (allowedRegions?.length !== 0) return [];
-  const names = [...new Set([...evaluated.filter(({ kind }) => kind === 'BisoPolicy').map(({ name }) => name), ...legal.agreements])].join(', ');
-  const cure = 'change one of them, or the data\'s class or region';
-  return [{ kind: 'BisoPolicy', name: names, rule: '', clause: '', regulation: '', message: 'the policies and agreements that apply leave no region to run in', cure, action: 'reject_workload' }];
+  const [message, cure] = ['the policies and agreements that apply leave no region to run in', 'change one of them, or the data\'s class or region'];
+  const by = (names: readonly string[], detail: string): Violation[] =>
+    [{ kind: 'BisoPolicy', name: [...new Set(names)].join(', '), rule: '', clause: '', regulation: '', message: `${message}${detail}`, cure, action: 'reject_workload' }];
+  // Until version 2 it named all that were asked, whether or not they speak of regions.
+  if (protocolOf(set) < 2) return by([...evaluated.filter(({ kind }) => kind === 'BisoPolicy').map(({ name }) => name), ...legal.agreements], '');
+  const demands = narrowing.map(({ policy, rule }) => `${policy.name}/${rule.name} demands ${rule.requirement.regions!.join(' or ')}`);
+  const agreed = agreedRegions === null ? [] : [`the agreements cover ${agreedRegions.join(' and ') || 'none'}`];
+  return by([...narrowing.map(({ policy }) => policy.name), ...(agreedRegions === null ? [] : legal.agreements)], `: ${[...demands, ...agreed].join(', ')}`);
 }
 
 function verdictOf(set: PolicySet, facts: AdmissionFacts, findings: Findings, { whole }: Circumstances): Verdict {
-  const all = [...facts.guards, ...findings.violations, ...nowhere(findings)];
+  const all = [...facts.guards, ...findings.violations, ...nowhere(set, findings)];
   const refusing = all.filter(({ action }) => action !== 'audit');
   const audited = all.filter(({ action }) => action === 'audit');
   const decision = refusing.length > 0 ? 'refuse' : 'allow';

@@ -127,6 +127,7 @@ it('takes one port for programs that share no pod', async () => {
 
 it('refuses a release name that no Service can have', async () => {
   expect((await run(['template', 'main.net', chart, '--kube-version', '1.30.0'])).stderr).toContain('the release name main.net has a dot');
+  expect((await run(['template', '1net', chart, '--kube-version', '1.35.0'])).stderr).toContain('the release name 1net begins with a digit');
 });
 
 it('gives every pod the labels and annotations that the cluster asks for, and keeps it off Windows', async () => {

@@ -15,6 +15,8 @@ export interface BisoFinding {
   evaluated: RuleEvaluation[];
   /** null = not restricted. */
   allowedRegions: string[] | null;
+  /** The rules that narrowed these, in order. */
+  narrowing: CompiledBisoRule[];
 }
 
 const intersects = (list: readonly string[] | undefined, values: readonly string[]) => !list || list.length === 0 || values.some((value) => list.includes(value));
@@ -72,7 +74,7 @@ function ask({ rule: { requirement }, expression }: CompiledBisoRule, { facts, d
 export function evaluateBiso(question: Question): BisoFinding {
   const { policies, facts, data, node, agreements, excepting, bounds } = question;
   const input: ExpressionInput = { facts, node, agreements, flow: null, bounds };
-  const finding: BisoFinding = { violations: [], evaluated: [], allowedRegions: null };
+  const finding: BisoFinding = { violations: [], evaluated: [], allowedRegions: null, narrowing: [] };
   const others: Violation[] = [];
   for (const compiled of policies.bisoRulesFor(facts, data)) {
     if (!matches(compiled, question)) continue;
@@ -83,7 +85,9 @@ export function evaluateBiso(question: Question): BisoFinding {
       finding.evaluated.push({ ...of, outcome: 'pass', reason: `excepted by PolicyException ${excepted.name}` });
       continue;
     }
-    if (policy.spec.violationAction !== 'audit') finding.allowedRegions = narrow(finding.allowedRegions, rule.requirement.regions);
+    const left = policy.spec.violationAction === 'audit' ? finding.allowedRegions : narrow(finding.allowedRegions, rule.requirement.regions);
+    if (left?.length !== finding.allowedRegions?.length) finding.narrowing.push(compiled);
+    finding.allowedRegions = left;
     const answer = ask(compiled, question, input);
     finding.evaluated.push({ ...of, outcome: answer.outcome, reason: answer.reason });
     if (answer.outcome === 'pass') continue;

@@ -53,16 +53,16 @@ function red({ source, destination }: Pair, reason: string, clause: { text: stri
  * Where no rule speaks: to and from an end not cleared for the class Red; else within a region Green; across regions Public and Internal
  * Green, Confidential and Restricted Red.
  */
-function byDefault({ data: { classification }, ends: { sourceClearance, destinationClearance } }: Question, pair: Pair): FlowFinding {
+function byDefault({ data: { classification }, ends: { sourceClearance, destinationClearance } }: Question, pair: Pair, nearly: string): FlowFinding {
   const { source, destination } = pair;
   const uncleared = below(destinationClearance, classification) ? `to an end in ${destination} that is cleared for ${destinationClearance}` : below(sourceClearance, classification) ? `from an end in ${source} that is cleared for ${sourceClearance}` : undefined;
   if (uncleared !== undefined)
-    return red(pair, `no TrafficRule permits ${classification} data ${uncleared} only`, CLEARANCE_CLAUSE, 'send it to an end that is cleared for its class, or apply a TrafficRule that permits it');
+    return red(pair, `no TrafficRule permits ${classification} data ${uncleared} only`, CLEARANCE_CLAUSE, `${nearly}send it to an end that is cleared for its class, or apply a TrafficRule that permits it`);
   const green = (reason: string): FlowFinding =>
     ({ flow: { sourceRegion: source, destinationRegion: destination, rule: '', obligations: [], light: 'Green', reason }, outcome: 'pass', violation: null });
   if (source === destination) return green(`stays in ${destination}`);
   if (classification === 'Public' || classification === 'Internal') return green(`${classification} data may leave its region unless a rule says otherwise`);
-  return red(pair, `no TrafficRule permits ${classification} data to leave ${source} for ${destination}`, DEFAULT_CLAUSE, `apply a TrafficRule that permits it, or keep the data in ${source}`);
+  return red(pair, `no TrafficRule permits ${classification} data to leave ${source} for ${destination}`, DEFAULT_CLAUSE, `${nearly}apply a TrafficRule that permits it, or keep the data in ${source}`);
 }
 
 const obligationsOf = (name: string, spec: TrafficRuleSpec): FlowDecision['obligations'] =>
@@ -104,18 +104,24 @@ export function strictestOf(findings: readonly FlowFinding[]): FlowFinding {
   return { ...worst, flow: { ...worst.flow, obligations: once } };
 }
 
+/** How the cure of a default begins if this rule would have permitted the flow; since protocol version 2. */
+const nearlyBy = ({ policies }: Question, { name, spec }: CompiledTrafficRule['rule'], { unmet }: Matching): string =>
+  unmet !== undefined && spec.light !== 'Red' && protocolOf(policies.set) >= 2 ? `meet the ${unmet} of TrafficRule ${name}, ` : '';
+
 function decidePair(question: Question, pair: Pair): FlowFinding {
   const { policies, facts, data, ends, excepting } = question;
   const found: FlowFinding[] = [];
+  let nearly = '';
   for (const compiled of policies.trafficRulesFor(facts, data, { ...pair, end: ends.other })) {
     const matching = match(compiled, question, pair);
+    nearly ||= nearlyBy(question, compiled.rule, matching);
     if (!matching.matches) continue;
     const { name, spec } = compiled.rule;
     if (excepting.from({ kind: 'TrafficRule', name, rule: '', approval: spec.exceptionApproval, permits: spec.light !== 'Red' })) continue;
     found.push(decidedBy(compiled, question, pair, matching.error));
     if (!matching.isUnproven) return strictestOf(found);
   }
-  const finding = byDefault(question, pair);
+  const finding = byDefault(question, pair, nearly);
   const opened = finding.flow.light === 'Red' && excepting.from({ kind: 'TrafficRule', name: 'default', rule: '', approval: undefined });
   return strictestOf([...found, opened ? { flow: { ...finding.flow, light: 'Green', reason: `excepted by PolicyException ${opened.name}` }, outcome: 'pass', violation: null } : finding]);
 }

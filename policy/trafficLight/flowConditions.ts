@@ -45,18 +45,21 @@ export interface Matching {
   error?: string;
   /** It asks what only a pod has of a flow that is none: of no images, `all` holds whatever it asks. Since protocol version 2 such a rule restricts, and permits nothing. */
   isUnproven?: boolean;
+  /** What of the rule does not hold, where its ends match. */
+  unmet?: 'conditions' | 'timeWindow' | 'expression';
 }
 
 export function conditionsHold(compiled: CompiledTrafficRule, { policies, facts, node, agreements, ends, bounds }: Question, flow: Pick<FlowFacts, 'sourceRegion' | 'destinationRegion' | 'destinationClassification'>): Matching {
   const { rule: { spec }, expression } = compiled;
   const { timeWindow } = spec.conditions ?? {};
-  if (!liveConditionsHold(compiled, ends.live)) return { matches: false };
-  if (timeWindow && !inTimeWindow(timeWindow, facts.time)) return { matches: false };
+  if (!liveConditionsHold(compiled, ends.live)) return { matches: false, unmet: 'conditions' };
+  if (timeWindow && !inTimeWindow(timeWindow, facts.time)) return { matches: false, unmet: 'timeWindow' };
   if (!expression) return { matches: true };
   if (!expression.ok) return { matches: true, error: expression.message };
   const isUnproven = expression.expression.needsPod && facts.operation === FLOW_OPERATION && protocolOf(policies.set) >= 2;
   try {
-    return { matches: expression.expression.holds({ facts, node, agreements, flow: flowFactsOf(flow, ends.live), bounds }), isUnproven };
+    const holds = expression.expression.holds({ facts, node, agreements, flow: flowFactsOf(flow, ends.live), bounds });
+    return holds ? { matches: true, isUnproven } : { matches: false, unmet: 'expression' };
   } catch (error) {
     return { matches: true, error: firstLine(error) };
   }

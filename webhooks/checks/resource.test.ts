@@ -225,6 +225,11 @@ describe('warnOfMeaning', () => {
   const warn = (kind: string, spec: object, name = 'new') => warnOfMeaning(resourceRequest(kind, spec, { name }), testContext());
   const { obligations: _, ...plain } = yellow;
 
+  it('tells of a misspelt parameter in a rule that is proposed', () => {
+    const changes = [{ do: 'removeRule', name: 'old' }, { do: 'putRule', name: 'new', spec: { ...yellow, obligations: [{ type: 'encrypt', parameters: { port: '5432' } }] } }];
+    expect(warn('Proposal', { content: { policyChange: { changes } } })).toEqual([expect.stringMatching(/^spec\.content\.policyChange\.changes\[1\]\.spec\.obligations\[0\]\.parameters: nothing here reads "port"/)]);
+  });
+
   it.each<[string, object, RegExp[]]>([
     [
       'a Red rule for the same flow',

@@ -194,10 +194,15 @@ export const warnOfMeaning: Warn = (request, { client, now }) => {
     const applied = { ...named, spec: spec as BisoPolicy['spec'] };
     return [...emptyNodeSelectors(applied.spec), ...contradictingPolicies(client.policySet(), applied), ...permittingRules(client.policySet(), applied)];
   }
+  if (kind === 'Proposal') return proposedParameters(spec as Proposal['spec']);
   if (kind === 'Agreement') return [...unmetPolicies(client.policySet(), spec as Agreement['spec']), ...idleRules(spec as Agreement['spec'])];
   if (kind === 'PolicyException') return notYetTaken(client.policySet(), named.name, withDefaults('PolicyException', spec as PolicyException['spec']), now());
   return [];
 };
+
+const proposedParameters = ({ content }: Proposal['spec']): string[] =>
+  (content.policyChange?.changes ?? []).flatMap(({ do: action, spec }, index) =>
+    action === 'putRule' && spec ? unknownParameters(spec as unknown as TrafficRule['spec']).map((sentence) => `spec.content.policyChange.changes[${index}].${sentence}`) : []);
 
 function unmetPolicies({ policies }: PolicySet, { terms }: Agreement['spec']): string[] {
   const specs = new Map(policies.map(({ name, spec }) => [name, spec]));

@@ -11,6 +11,9 @@
 {{- if contains "." (include "mainnet.name" .) }}
 {{- fail (printf "the release name %s has a dot, which the names of its Services cannot have: use a hyphen" .Release.Name) }}
 {{- end }}
+{{- if and (regexMatch "^[0-9]" .Release.Name) (semverCompare "<1.36.0-0" .Capabilities.KubeVersion.Version) }}
+{{- fail (printf "the release name %s begins with a digit, which the names of its Services cannot before Kubernetes 1.36: begin it with a letter" .Release.Name) }}
+{{- end }}
 {{- /* Those of one pod, or of the members' Service. */}}
 {{- range list "api metrics" "api peer" "metrics peer" "api ceremony" "peer ceremony" "webhooks webhookMetrics" }}
 {{- $pair := splitList " " . }}
