@@ -18,7 +18,7 @@ export class KnownSets {
   /** That led from the genesis' set to the latest. */
   readonly steps: SetStep[] = [];
   /** How many of the steps no validator has told. */
-  #trusted: number;
+  #trusted = 0;
 
   /** `changes`: trusted like the genesis. Throws as `learn` does. */
   constructor(
@@ -63,15 +63,35 @@ export class KnownSets {
 
   /** Takes the steps that lead on from what is known. Throws ChainError 'Unverified' when one of them is not certified. */
   learn(steps: readonly SetStep[]): void {
+    this.#fillGaps(steps);
     for (const step of steps) {
-      const { since, hash, set } = this.#sets.at(-1)!;
-      const { height, validatorsHash: from, nextValidatorsHash: to } = step.header;
-      // Any header would do for a step that changes nothing: one validator could go on showing new ones for ever.
-      if (height < since || from !== hash || from === to) continue;
-      const verdict = takeStep(this.chainId, set, step);
-      if (!verdict.ok) throw new ChainError('Unverified', verdict.message);
+      if (!leadsOn(step, this.#sets.at(-1)!)) continue;
+      this.#sets.push(this.#after(this.#sets.at(-1)!, step));
       this.steps.push(step);
-      this.#sets.push({ since: height + 1, hash: to, set: verdict.set });
     }
   }
+
+  /** Where the chain has come back to a former set, a validator can leave out the steps away from it and back. Those that are known all stay. */
+  #fillGaps(steps: readonly SetStep[]): void {
+    const known = new Map(this.#sets.map((one) => [one.since, one]));
+    const missed = steps.filter(({ header: { height } }) => height >= this.trustedHeight && height < this.#sets.at(-1)!.since && !known.has(height + 1));
+    if (missed.length === 0) return;
+    const all = [...this.steps, ...missed].toSorted((a, b) => a.header.height - b.header.height);
+    const sets = [this.#sets[0]!];
+    for (const step of all) {
+      if (!leadsOn(step, sets.at(-1)!)) return;
+      sets.push(known.get(step.header.height + 1) ?? this.#after(sets.at(-1)!, step));
+    }
+    this.#sets.splice(0, Infinity, ...sets);
+    this.steps.splice(0, Infinity, ...all);
+  }
+
+  #after({ set }: KnownSet, step: SetStep): KnownSet {
+    const verdict = takeStep(this.chainId, set, step);
+    if (!verdict.ok) throw new ChainError('Unverified', verdict.message);
+    return { since: step.header.height + 1, hash: step.header.nextValidatorsHash, set: verdict.set };
+  }
 }
+
+/** Any header would do for a step that changes nothing: one validator could go on showing new ones for ever. */
+const leadsOn = ({ header: { height, validatorsHash: from, nextValidatorsHash: to } }: SetStep, { since, hash }: KnownSet): boolean => height >= since && from === hash && from !== to;

@@ -4,7 +4,7 @@ import { headerHash } from '../../receipts/headerHash.js';
 import type { Effect, Event, ProposalPayload, Signed, VoteRecord } from '../consensus/types.js';
 import type { Block } from '../types.js';
 import { ChainState } from './chainState.js';
-import { ConsensusDriver, type DriverHooks, type VoteStore } from './consensusDriver.js';
+import { ConsensusDriver, type ConsensusCore, type DriverHooks, type VoteStore } from './consensusDriver.js';
 import { Mempool } from './mempool.js';
 import { ProposalMaker } from './proposalMaker.js';
 import { temporaryDirectory } from './testing/temporaryDirectory.js';
@@ -40,7 +40,7 @@ async function start(react: Reaction, votes: Partial<VoteStore> = {}, { genesis 
     fatal: (error) => calls.push(`fatal ${(error as { code?: string }).code ?? String(error)}`),
     hasWork: () => pool.size > 0,
   };
-  const core = { round: 0, awaitedProposal: () => undefined, votesOf: () => [], step: (event: Event<Block>) => (events.push(event), react(event)) };
+  const core: ConsensusCore = { round: 0, awaitedProposal: () => undefined, votesOf: () => [], step: (event: Event<Block>) => (events.push(event), react(event)) };
   const store: VoteStore = { cast: 0, since: 0, append: async () => undefined, finalised: async () => undefined, ...votes };
   const maker = new ProposalMaker(chain, pool, () => 0, { dropped: (_, reason) => calls.push(`dropped ${reason}`), failed: (reason) => calls.push(`failed ${reason}`) });
   const driver = new ConsensusDriver(chain, core, store, maker, hooks);
@@ -49,12 +49,40 @@ async function start(react: Reaction, votes: Partial<VoteStore> = {}, { genesis 
     await chain.exclusive(async () => undefined);
     await chain.store.close();
   });
-  return { chain, driver, events, calls, accused, pool, types: () => events.map(({ type }) => type) };
+  return { chain, core, driver, events, calls, accused, pool, types: () => events.map(({ type }) => type) };
 }
 const vote = { from: 0, payload: { type: 'prepare', height: 1, round: 0, digest: 'ab'.repeat(32) }, signature: '' } as const;
 const record: VoteRecord<Block> = { height: 1, vote, prepared: null };
 const on = <T extends Event<Block>['type']>(type: T, effects: (event: Extract<Event<Block>, { type: T }>) => Effect<Block>[]): Reaction => (event) =>
   event.type === type ? effects(event as Extract<Event<Block>, { type: T }>) : [];
+
+describe('the proposer of round 0', () => {
+  const { baseTimeoutMs } = network.genesis.consensus;
+  async function withFakeTime(react: Reaction) {
+    const started = await start(react);
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+    onTestFinished(() => void vi.useRealTimers());
+    return started;
+  }
+
+  it.each([['is reminded where its proposal is late', 0, false, ['send 2 votes']], ['is not reminded once it has proposed', 0, true, []], ['is the only one that is reminded', 1, false, []]])('%s', async (_, round, proposes, sent) => {
+    const { driver, core, calls } = await withFakeTime(({ type }) => (type === 'Start' ? [{ type: 'SetTimer', id: 'round', afterMs: baseTimeoutMs }] : [{ type: 'ClearTimer', id: 'round' }]));
+    Object.assign(core, { round, awaitedProposal: () => ({ proposer: 2, timer: 'round' }) });
+    driver.start();
+    if (proposes) driver.message(2, {});
+    vi.advanceTimersByTime(baseTimeoutMs / 4);
+    expect(calls).toEqual(sent);
+  });
+
+  it('proposes after a pause when it is reminded, however often, and only for its height', async () => {
+    const { driver, types } = await withFakeTime(() => []);
+    driver.start();
+    for (const height of [0, 0, 1, 7]) driver.reminded(height);
+    expect(types()).toEqual(['Start']);
+    vi.advanceTimersByTime(baseTimeoutMs / 4);
+    expect(types()).toEqual(['Start', 'WorkAvailable']);
+  });
+});
 
 describe('ConsensusDriver', () => {
   it('says Persisted only when the record is durable', async () => {

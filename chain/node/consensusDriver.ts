@@ -11,10 +11,13 @@ import { endAfter } from './blockTime.js';
 import { MAX_CLOCK_AHEAD_MS, type ChainState, type ExecutedBlock } from './chainState.js';
 import type { Channel } from './links/channels.js';
 import { NodeError, reasonOf } from './nodeError.js';
+import { encodePeerMessage } from './peerMessages.js';
 import type { ProposalMaker } from './proposalMaker.js';
 
 /** Proposals of the present height that were executed and may be decided. */
 const KEPT_EXECUTIONS = 8;
+/** Of round 0's time: so long its proposer is waited for before it is reminded, and so long it waits then. */
+const REMINDER_SHARE = 1 / 8;
 
 /** The core with its state. */
 export interface ConsensusCore {
@@ -103,6 +106,15 @@ export class ConsensusDriver {
     this.dispatch({ type: 'PeerConnected', peer });
   }
 
+  /** Another validator, whose last block is of `height`, waits for the next. Not at once, or a faulty one could have empty blocks made without a pause. */
+  reminded(height: number): void {
+    const id = `reminded-${height}`;
+    if (this.#stopped || this.#timers.has(id) || height < this.chain.height || height > this.chain.height + 1) return;
+    this.#after(id, this.chain.genesis.consensus.baseTimeoutMs * REMINDER_SHARE, () => {
+      if (height === this.chain.height) this.dispatch({ type: 'WorkAvailable' });
+    });
+  }
+
   /** Ends the round where its proposer is gone and has proposed nothing. After each event, and to be called when a link is lost. */
   skipAbsentProposer(): void {
     const awaited = this.core.awaitedProposal();
@@ -182,18 +194,29 @@ export class ConsensusDriver {
     }
   }
 
+  /** A vote or a transaction starts the time of round 0, and a faulty validator can show one to all but the proposer, who would wait for its interval (docs/consensus.md, 14). */
   #setTimer(id: string, afterMs: number): void {
     this.#clearTimer(id);
+    this.#after(id, afterMs, () => this.dispatch({ type: 'Timer', id }));
+    const awaited = this.core.awaitedProposal();
+    if (this.core.round > 0 || awaited?.timer !== id) return;
+    const { height } = this.chain;
+    this.#after(reminderOf(id), afterMs * REMINDER_SHARE, () => this.hooks.send(awaited.proposer, 'votes', encodePeerMessage('reminder', { height })));
+  }
+
+  #after(id: string, ms: number, act: () => void): void {
     const fire = () => {
       this.#timers.delete(id);
-      this.dispatch({ type: 'Timer', id });
+      act();
     };
-    this.#timers.set(id, setTimeout(fire, afterMs));
+    this.#timers.set(id, setTimeout(fire, ms));
   }
 
   #clearTimer(id: string): void {
-    clearTimeout(this.#timers.get(id));
-    this.#timers.delete(id);
+    for (const one of [id, reminderOf(id)]) {
+      clearTimeout(this.#timers.get(one));
+      this.#timers.delete(one);
+    }
   }
 
   #guard(work: Promise<unknown>): void {
@@ -278,6 +301,8 @@ export class ConsensusDriver {
     if (this.#executed.size > KEPT_EXECUTIONS) this.#executed.delete(oldest!);
   }
 }
+
+const reminderOf = (timer: string): string => `${timer}-reminder`;
 
 /** Votes overtake whatever carries a block. */
 function channelOf(message: SignedMessage<Block>): Channel {

@@ -43,6 +43,7 @@ const decoders: [what: string, samples: Uint8Array[], decode: (bytes: Buffer) =>
     'a message of another validator',
     [
       encodePeerMessage('status', { height: 3 }),
+      encodePeerMessage('reminder', { height: 3 }),
       encodePeerMessage('consensus', { message: { from: 1, payload: { type: 'prepare', height: 1, round: 0, digest: hash }, signature: '' } }),
       encodePeerMessage('yourVotes', { votes: [{ from: 1, payload: { type: 'prepare', height: 1, round: 0, digest: hash }, signature: hash + hash }] }),
       encodePeerMessage('compact', { message: { block: { header: block.header } }, leaves: [hash] }),

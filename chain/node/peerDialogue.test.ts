@@ -32,6 +32,7 @@ function start(sizes: number[], character?: string, unsendable?: Error) {
       if (height === 666) throw new Error('a bug');
       heard.push(`status ${from} ${height}`);
     },
+    reminder: (height) => heard.push(`reminder ${height}`),
     blocks: (_, blocks) => heard.push(`blocks ${blocks.length}`),
     cosignature: (_, { height }) => heard.push(`cosignature ${height}`),
     snapshot: (_, manifest) => heard.push(`snapshot ${manifest}`),
@@ -98,6 +99,12 @@ describe('PeerDialogue', () => {
     const { dialogue, answers } = start([699_000, 699_000], '中');
     for (const from of [1, 2]) dialogue.received(1, encodePeerMessage('getBlocks', { from, limit: 64 }));
     expect(answers.map((blocks) => blocks.map((block) => block.header.height))).toEqual([[1], [2]]);
+  });
+
+  it('learns its sender\'s height of a reminder', () => {
+    const { dialogue, heard } = start([]);
+    dialogue.received(1, encodePeerMessage('reminder', { height: 7 }));
+    expect(heard).toEqual(['status 1 7', 'reminder 7']);
   });
 
   it.each([

@@ -28,6 +28,8 @@ export interface SyncBlock {
 export interface PeerMessages {
   /** Height of the sender's last final block. */
   status: { height: number };
+  /** The same, to who is first to propose the next one: the time of that round runs at the sender. */
+  reminder: { height: number };
   /** A signed message of the consensus core; the core checks it. */
   consensus: { message: unknown };
   /** The receiver's own votes at the sender's height, first on a new link: it may have forgotten them. */
@@ -72,6 +74,7 @@ const hashes = (min: number) => array(hex(32), min, MAX_TRANSACTIONS);
 
 const shapes: { [T in PeerMessageType]: Shape<PeerMessages[T]> } = {
   status: object({ type, height: integer() }),
+  reminder: object({ type, height: integer() }),
   consensus: object({ type, message: json }),
   yourVotes: object({ type, votes: array(signedShape, 1, MAX_VOTES) }),
   compact: object({ type, message: json, leaves: hashes(0) }),

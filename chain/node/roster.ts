@@ -1,5 +1,6 @@
 // Who may link with this node, and which of them it dials: the members of the validator sets past, present and to come (ADR 6).
 import type { Validator, ValidatorSet } from '../../receipts/types.js';
+import { portOf } from '../ledger/validators/changedSet.js';
 import type { ValidatorSetRecord } from '../types.js';
 import type { Address } from './config.js';
 
@@ -77,16 +78,18 @@ export class Roster {
     return validators.filter((validator) => keyOf(validator) !== this.selfKey).map((validator) => this.numberOf(keyOf(validator))!);
   }
 
+  /** One that comes again keeps its number, and may have another name and BLS key. */
   #register(validator: Validator): void {
-    if (this.#numbers.has(keyOf(validator))) return;
-    this.#numbers.set(keyOf(validator), this.#validators.push(validator) - 1);
+    const number = this.numberOf(keyOf(validator)) ?? this.#validators.length;
+    this.#numbers.set(keyOf(validator), number);
+    this.#validators[number] = validator;
   }
 }
 
 const keyOf = ({ ed25519PublicKey }: Validator): string => ed25519PublicKey;
 
+/** Under protocol version 1 the ledger takes ports that there are not: such a validator has to dial itself. */
 function parseAddress(endpoint: string | undefined): Address | undefined {
-  const at = endpoint?.lastIndexOf(':');
-  if (endpoint === undefined || at === undefined) return undefined;
-  return { host: endpoint.slice(0, at).replace(/^\[|\]$/g, ''), port: Number(endpoint.slice(at + 1)) };
+  const port = endpoint && portOf(endpoint);
+  return port ? { host: endpoint.slice(0, endpoint.lastIndexOf(':')).replace(/^\[|\]$/g, ''), port } : undefined;
 }

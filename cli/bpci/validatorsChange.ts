@@ -8,7 +8,7 @@ import { quorum } from '../../receipts/quorum.js';
 import type { Validator, ValidatorSet } from '../../receipts/types.js';
 import { validatorsHash } from '../../receipts/validatorSet.js';
 import { Refusal } from '../../chain/ledger/ledgerError.js';
-import { changedSet } from '../../chain/ledger/validators/changedSet.js';
+import { changedSet, mustHavePorts } from '../../chain/ledger/validators/changedSet.js';
 import { changeMessage } from '../../chain/ledger/validators/changeMessage.js';
 import { newValidator, validatorPayloads } from '../../chain/ledger/validators/validatorShapes.js';
 import { homeFiles, loadGenesis } from '../../chain/node/config.js';
@@ -50,6 +50,7 @@ export async function propose({ sets, add = [], remove = [], reason, out }: Prop
     remove: remove.map((name) => memberNamed(set, name).ed25519PublicKey),
     reason,
   };
+  orCliError(() => mustHavePorts(change.add));
   const next = orCliError(() => changedSet(set, change));
   const file: ChangeFile = { change: { ...change, signatures: [] }, set };
   await createFile(disk, out, jsonBytes(file), 0o644);
@@ -62,7 +63,7 @@ export async function propose({ sets, add = [], remove = [], reason, out }: Prop
 
 function described({ change: { add, remove, reason }, set }: ChangeFile): string {
   const nameOf = (key: string) => set.validators.find(({ ed25519PublicKey }) => ed25519PublicKey === key)?.address ?? 'nobody in the set';
-  const steps = [...add.map(({ address, ed25519PublicKey }) => `adds ${address} (key ${ed25519PublicKey})`), ...remove.map((key) => `removes ${nameOf(key)} (key ${key})`)];
+  const steps = [...add.map(({ address, ed25519PublicKey, endpoint }) => `adds ${address} (key ${ed25519PublicKey}) at ${endpoint}`), ...remove.map((key) => `removes ${nameOf(key)} (key ${key})`)];
   return `the change ${steps.join(', ')}; reason: ${reason}`;
 }
 

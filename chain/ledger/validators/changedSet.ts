@@ -19,6 +19,18 @@ export function changedSet(set: ValidatorSet, { add, remove }: Pick<UnsignedVali
   return changed;
 }
 
+/** Of HOST:PORT; undefined where TCP has no such port. */
+export function portOf(endpoint: string): number | undefined {
+  const port = Number(endpoint.slice(endpoint.lastIndexOf(':') + 1));
+  return port <= 65_535 ? port : undefined;
+}
+
+/** Throws Refusal naming the field. */
+export function mustHavePorts(add: readonly NewValidator[]): void {
+  const at = add.findIndex(({ endpoint }) => portOf(endpoint) === undefined);
+  if (at >= 0) throw new Refusal('BadEndpoint', `add[${at}].endpoint: ${add[at]!.endpoint} has a port above 65535; name the one that it listens on for other validators`);
+}
+
 function withoutEndpoint({ endpoint: _, ...validator }: NewValidator): Validator {
   return validator;
 }

@@ -15,7 +15,7 @@ import { applied, type BlockContext, type Effect, type Operation, type Operation
 import { protocolAt } from '../protocol/protocol.js';
 import { nodesBehind, stakeNeeded } from '../staking/liability.js';
 import type { Overlay } from '../state.js';
-import { changedSet } from './changedSet.js';
+import { changedSet, mustHavePorts } from './changedSet.js';
 import { changeMessage } from './changeMessage.js';
 import { addSet, latestSet, TAKES_EFFECT_AFTER } from './validatorSets.js';
 
@@ -23,8 +23,7 @@ function change({ id, payload, state, block }: Operation<'validators.change'>): 
   const latest = latestSet(state);
   mustBeTimely(latest, payload, block);
   changedSet(latest.set, payload);
-  mustHaveStake(state, block, payload.add);
-  for (const { ed25519PublicKey } of payload.add) mustBeIdentified(state, block, ed25519PublicKey);
+  mustQualify(state, block, payload.add);
   mustBeSigned(block.genesis.chainId, latest.set, payload);
   if (block.genesis.economy) mustAgreeToGo(state, payload);
   mustProvePossession(payload.add);
@@ -35,9 +34,14 @@ function change({ id, payload, state, block }: Operation<'validators.change'>): 
 
 /** Who comes has the stake and its keys. Throws Refusal. */
 export function mustBeReady(state: Overlay, block: BlockContext, add: readonly NewValidator[]): void {
+  mustQualify(state, block, add);
+  mustProvePossession(add);
+}
+
+function mustQualify(state: Overlay, block: BlockContext, add: readonly NewValidator[]): void {
+  if (protocolAt(state, block.height) >= 2) mustHavePorts(add);
   mustHaveStake(state, block, add);
   for (const { ed25519PublicKey } of add) mustBeIdentified(state, block, ed25519PublicKey);
-  mustProvePossession(add);
 }
 
 /** Makes the set that signs from two heights on, whoever decided it. Throws Refusal when it may not follow, or another change is under way. */

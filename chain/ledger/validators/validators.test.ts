@@ -88,6 +88,13 @@ describe('a change', () => {
     expect(run(chain, signed(chain, { add: [member(4)] }))).toMatchObject({ code });
   });
 
+  it.each([[1, 'SetChanged'], [2, 'BadEndpoint']])('by version %i, of a newcomer at a port that there is not: %s', (protocol, code) => {
+    const { validatorSet, economics } = cheap(4).genesis;
+    const chain = new TestChain(testGenesis({ validatorSet, economics, protocol }));
+    bond(chain, 4);
+    expect(run(chain, signed(chain, { add: [{ ...member(4), endpoint: 'validator-4.example:65536' }] }))).toMatchObject({ code });
+  });
+
   it('keeps the order of those who stay, and forgets the endpoint of those who go', () => {
     const chain = cheap(4);
     bond(chain, 4);
