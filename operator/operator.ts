@@ -134,7 +134,8 @@ export class Operator {
       dns,
       now,
     });
-    this.#watch = new EnforcementWatch({ client, running: this.#running, admissions, regions, queues: this.#controllers, report: this.#controllers.report, now });
+    const turned = () => this.#controllers.waiting.somethingChanged();
+    this.#watch = new EnforcementWatch({ client, running: this.#running, admissions, regions, queues: this.#controllers, report: this.#controllers.report, turned, now });
     this.#feed.onBlock((block) => {
       now();
       validators.block(block);

@@ -65,12 +65,14 @@ export interface Circumstances {
   whole?: true;
   /** As if no break-glass were there. */
   unbroken?: true;
+  /** As if the agreement of this name were in force. */
+  revived?: string;
 }
 
-function questionOf(policies: CompiledPolicySet, facts: AdmissionFacts, { node, ends, bounds }: Circumstances, excepting: Excepting): { question: Question; court: LegalFinding } {
+function questionOf(policies: CompiledPolicySet, facts: AdmissionFacts, { node, ends, bounds, revived }: Circumstances, excepting: Excepting): { question: Question; court: LegalFinding } {
   const data = facts.data!;
   const agreementRequired = policies.clusters.some(({ name, spec }) => name === facts.cluster && spec.requireAgreement);
-  const court = checkAgreements(policies, facts, data, agreementRequired);
+  const court = checkAgreements(policies, facts, data, agreementRequired, revived);
   return { court, question: { policies, facts, data, node: node ?? null, ends: ends ?? endsOfPod(facts), excepting, agreements: court.inForce, bounds } };
 }
 

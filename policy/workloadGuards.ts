@@ -1,6 +1,6 @@
 // What refuses a Workload whatever its pods are: nobody enforces its namespace, its cluster is unknown or another, or an agreement allows fewer replicas. Pure.
 import type { WorkloadSpec } from '../api/index.js';
-import { inForce } from './court/checkAgreements.js';
+import { inForce, isToBegin } from './court/checkAgreements.js';
 import type { PolicySet, Violation } from './types.js';
 import { guard, violationOf } from './violation.js';
 
@@ -17,10 +17,12 @@ function clusterGuards({ clusters }: PolicySet, name: string, enforcing = name):
 
 /** `time` in ms; `enforcing`: the EncCluster of its namespace, where it has to name that. */
 export function workloadGuards(set: PolicySet, { clusterRef, replicas = 1, agreementRefs = [] }: WorkloadSpec, time: number, enforcing?: string): Violation[] {
-  const named = set.agreements.filter((agreement) => agreementRefs.includes(agreement.name) && inForce(agreement, time));
-  const beyond = named.filter(({ spec: { terms } }) => replicas > (terms.maxReplicas ?? replicas)).map(({ name, spec: { terms } }) => {
-    const message = `spec.replicas is ${replicas}, and agreement ${name} allows ${terms.maxReplicas} of one workload`;
-    return violationOf({ kind: 'Agreement', name, rule: 'max-replicas', message, action: 'reject_workload' }, { text: terms.purpose }, 'ask for fewer, or agree on a successor');
+  const named = set.agreements.filter((agreement) => agreementRefs.includes(agreement.name) && (inForce(agreement, time) || isToBegin(agreement, time)));
+  const beyond = named.filter(({ spec: { terms } }) => replicas > (terms.maxReplicas ?? replicas)).map((agreement) => {
+    const { name, spec: { terms } } = agreement;
+    const [action, when] = isToBegin(agreement, time) ? (['audit', ` from ${terms.validFrom} on`] as const) : (['reject_workload', ''] as const);
+    const message = `spec.replicas is ${replicas}, and agreement ${name} allows ${terms.maxReplicas} of one workload${when}`;
+    return violationOf({ kind: 'Agreement', name, rule: 'max-replicas', message, action }, { text: terms.purpose }, 'ask for fewer, or agree on a successor');
   });
   return [...clusterGuards(set, clusterRef, enforcing), ...beyond];
 }

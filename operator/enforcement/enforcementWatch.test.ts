@@ -15,7 +15,7 @@ function stand(running = new RunningPods(), more: object = {}) {
   const looked: string[] = [];
   const queue = { add: (key: string) => void looked.push(key), addAfter: (key: string) => void looked.push(key) };
   const queues = { enforcement: { queue }, networks: { queue: { add: () => undefined, addAfter: () => undefined } } };
-  return { looked, watch: new EnforcementWatch({ running, queues, report: () => undefined, ...more } as unknown as WatchSources) };
+  return { looked, watch: new EnforcementWatch({ running, queues, report: () => undefined, turned: () => undefined, ...more } as unknown as WatchSources) };
 }
 
 it.each<[string, Pod, boolean]>([

@@ -1,7 +1,8 @@
-// Follows every change to the running pods that it concerns: of a policy set, a pod, a namespace, a node, the end of an exception or of a rule's time of day; and all of them once in a while, for what else time alone changes.
+// Follows every change to the running pods that it concerns: of a policy set, a pod, a namespace, a node, the end of an exception or of a rule's time of day, the beginning of an agreement; and all of them once in a while, for what else time alone changes.
 import { isDeepStrictEqual } from 'node:util';
 import { RUNTIME_LABELS } from '../../api/labels.js';
 import type { ChainClient } from '../../chain/client/types.js';
+import { isToBegin } from '../../policy/court/checkAgreements.js';
 import type { PolicySet } from '../../policy/types.js';
 import type { Change } from '../../kube/informer.js';
 import { isReady, type Pod } from '../../kube/kubeObject.js';
@@ -32,6 +33,8 @@ export interface WatchSources {
   queues: { enforcement: Queued; networks: Queued };
   /** Has a pod's PolicyReport written anew. */
   report: (pod: Pod) => void;
+  /** Time alone has changed what is allowed. */
+  turned: () => void;
   /** What time it is for the validators, ms since the epoch. */
   now: () => number;
 }
@@ -134,25 +137,27 @@ export class EnforcementWatch {
     this.#awaitEnding();
   }
 
-  /** What an exception or a time of day let run is judged again in the moment in which that ends. */
+  /** What an exception or a time of day let run is judged again in the moment in which that ends, and so is what waits for an agreement when that begins. */
   #awaitEnding(): void {
-    const { now } = this.sources;
+    const { now, turned } = this.sources;
     clearTimeout(this.#ending);
-    const { exceptions = [], rules = [] } = this.#set ?? {};
+    const { exceptions = [], rules = [], agreements = [] } = this.#set ?? {};
     const { at = Infinity, namespaces = [] } = nextEnding(exceptions, this.#followed) ?? {};
-    const window = nextWindow({ rules }, this.#followed) ?? Infinity;
-    if (Math.min(at, window) === Infinity) return;
+    const beginnings = agreements.filter((one) => isToBegin(one, this.#followed)).map(({ spec }) => Date.parse(spec.terms.validFrom));
+    const turn = Math.min(nextWindow({ rules }, this.#followed) ?? Infinity, ...beginnings);
+    if (Math.min(at, turn) === Infinity) return;
     const ended = () => {
-      if (now() >= window) {
+      if (now() >= turn) {
         this.#followed = now();
         this.everything();
+        turned();
       } else if (now() >= at) {
         this.#followed = at;
         for (const namespace of namespaces) this.namespace(namespace);
       }
       this.#awaitEnding();
     };
-    this.#ending = setTimeout(ended, Math.max(0, Math.min(at - now(), window - now(), LONGEST_TIMER_MS))).unref();
+    this.#ending = setTimeout(ended, Math.max(0, Math.min(at - now(), turn - now(), LONGEST_TIMER_MS))).unref();
   }
 
   #look({ metadata }: Pod): void {

@@ -1,6 +1,6 @@
 // An exception's end is a change like any other: the pods of its namespaces are judged again then, not at the next look at everything.
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { anException, aPolicySet, NOON } from '../../policy/testing/builders.js';
+import { anAgreement, anException, aPolicySet, NOON } from '../../policy/testing/builders.js';
 import type { PolicySet } from '../../policy/types.js';
 import type { Pod } from '../../kube/kubeObject.js';
 import { EnforcementWatch, type WatchSources } from './enforcementWatch.js';
@@ -39,6 +39,7 @@ describe('EnforcementWatch', () => {
       admissions: { known: () => undefined },
       regions: { forget: () => undefined },
       queues: { enforcement: queue(looked), networks: queue([]) },
+      turned: () => looked.push('waiting pods'),
       now: () => Date.now(),
     } as unknown as WatchSources;
     const watch = new EnforcementWatch(sources);
@@ -55,6 +56,16 @@ describe('EnforcementWatch', () => {
     expect(looked).toEqual(['uid-shop']);
     vi.advanceTimersByTime(1_000);
     expect(looked).toEqual(['uid-shop', 'uid-batch']);
+  });
+
+  it('looks at running and waiting pods when an agreement begins, once', () => {
+    const { watch, looked } = watching(aPolicySet({ agreements: [anAgreement('next', { validFrom: new Date(Date.now() + 1_000).toISOString() })] }));
+    watch.start();
+    looked.length = 0;
+    vi.advanceTimersByTime(999);
+    expect(looked).toEqual([]);
+    vi.advanceTimersByTime(10_000);
+    expect(looked).toEqual(['uid-shop', 'uid-batch', 'waiting pods']);
   });
 
   it('follows exceptions that come and go, and those that end after more than a timer can hold', async () => {

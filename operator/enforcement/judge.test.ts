@@ -133,3 +133,26 @@ it('takes an agreement that has not begun for none that has expired', () => {
   const remedyAt = (time: number) => judge(set, { facts: withAgreement, region: 'EU', time }).remedy;
   expect([Date.parse(spec.terms.validFrom) - 1, Date.parse(spec.terms.validUntil)].map(remedyAt)).toEqual(['cut', 'stop']);
 });
+
+describe('of a pod that names two agreements, of which the first has ended', () => {
+  type Rules = PolicySet['agreements'][number]['spec']['enforcementRules'];
+  const ruled = (agreement: PolicySet['agreements'][number], action?: Rules[number]['action']) =>
+    ({ ...agreement, spec: { ...agreement.spec, enforcementRules: (action ? [{ violation: 'agreement_not_in_force', action }] : []) as Rules } });
+  const first = (action?: Rules[number]['action']) => ruled(anAgreement('first', { regions: ['EU', 'US'], regulations: ['GDPR'] }, 'Terminated'), action);
+  const second = anAgreement('second');
+  const later = ruled(anAgreement('second', { validFrom: '2026-07-01T00:00:00Z' }), 'terminate');
+  const demanding = (expression: string) => [aPolicy('demand', { rules: [aRule({ requirement: { expression } })] })];
+  const gdpr = demanding('agreements.exists(a, "GDPR" in a.regulations)');
+
+  it.each<[string, Partial<PolicySet>, string, string, string | undefined]>([
+    ['the second is enough', { agreements: [first('terminate'), second] }, 'EU', 'none', undefined],
+    ['the first decides if a policy needs it', { agreements: [first('terminate'), second], policies: gdpr }, 'EU', 'stop', 'first'],
+    ['and not if a policy refuses it with or without', { agreements: [first('terminate'), second], policies: demanding('false') }, 'EU', 'report', 'demand'],
+    ['it is moved to where the second covers it', { agreements: [first(), second] }, 'US', 'migrate', 'first'],
+    ['unless the first suspends it', { agreements: [first('suspend'), second] }, 'US', 'cut', 'first'],
+    ['the rules of a second that has not begun do not count', { agreements: [first('notify'), later] }, 'EU', 'report', 'first'],
+  ])('%s', (_, set, region, remedy, name) => {
+    const judgement = judge(aPolicySet({ protocol: 2, rules: [aTrafficRule('open')], ...set }), { facts: facts({ data: { agreements: ['first', 'second'] } }), region, time: NOON });
+    expect([judgement.remedy, judgement.because?.name]).toEqual([remedy, name]);
+  });
+});

@@ -1,7 +1,7 @@
 // What policy says of a pod that runs, where it runs, at this moment; and what that calls for (agreement 7.2; the plan: continuous evaluation). Pure.
 import { isDeepStrictEqual } from 'node:util';
-import { isOfParty } from '../../policy/court/checkAgreements.js';
-import { evaluate, MAX_LISTED, pinnedTo } from '../../policy/evaluate.js';
+import { isOfParty, isToBegin } from '../../policy/court/checkAgreements.js';
+import { evaluate, MAX_LISTED, pinnedTo, type Circumstances } from '../../policy/evaluate.js';
 import type { AdmissionFacts, LedgerNode, NodeFacts, PolicySet, Verdict, Violation } from '../../policy/types.js';
 import { PLACES } from './networkPolicies.js';
 import { withLabels } from './podLabels.js';
@@ -34,20 +34,25 @@ export interface RunningPod {
   openedByGlass?: readonly string[];
 }
 
+/** Also with the rule 'exists': it has ended, and somebody deleted it since. */
+const isNotInForce = ({ kind, rule }: Violation): boolean => kind === 'Agreement' && rule !== 'scope';
+const isRefusing = ({ action }: Violation): boolean => action !== 'audit';
+
 /** Of one that is not in force. */
 function stateOf(agreement: PolicySet['agreements'][number] | undefined, time: number): string {
   if (agreement?.state !== 'InForce') return (agreement?.state ?? 'terminated').toLowerCase();
-  return time < Date.parse(agreement.spec.terms.validFrom) ? 'not_in_force' : 'expired';
+  return isToBegin(agreement, time) ? 'not_in_force' : 'expired';
 }
 
-/** What an agreement's own rules call for when it is no longer in force; cutting its connections where they say nothing, or others have taken its name. */
-function agreementRemedy(set: PolicySet, { name }: Violation, { facts, time }: RunningPod): Remedy {
+/** What an agreement's own rules call for when it is no longer in force. Where they say nothing, or others have taken its name, the pod goes to where another agreement covers it, or is cut off. */
+function agreementRemedy(set: PolicySet, { name }: Violation, { facts, time }: RunningPod, movable: boolean): Remedy {
   const agreement = set.agreements.find((one) => one.name === name && isOfParty(one, facts));
   const state = stateOf(agreement, time);
   const rules = agreement?.spec.enforcementRules ?? [];
   const rule = rules.find(({ violation }) => violation === `agreement_${state}`) ?? rules.find(({ violation }) => violation === 'agreement_not_in_force');
   if (rule?.action === 'notify') return 'report';
-  return rule?.action === 'terminate' ? 'stop' : 'cut';
+  if (rule?.action === 'terminate') return 'stop';
+  return movable && !rule ? 'migrate' : 'cut';
 }
 
 /** Of an expression that cannot be evaluated, as on a label that its node has lost, a verdict only says that it refuses. */
@@ -57,14 +62,11 @@ function actionOf({ policies }: PolicySet, { kind, name, action }: Violation): V
 }
 
 function remedyOf(set: PolicySet, violation: Violation, running: RunningPod, movable: boolean): Remedy {
-  if (violation.action === 'audit') return 'none';
-  // 'exists': it has ended, and somebody deleted it since.
-  const isAgreement = violation.kind === 'Agreement';
-  if (isAgreement && violation.rule !== 'scope') return agreementRemedy(set, violation, running);
+  if (isNotInForce(violation)) return agreementRemedy(set, violation, running, movable);
   const action = actionOf(set, violation);
   if (action === 'terminate_connection') return 'cut';
   // Another node cures what no other place would refuse; what the data's own destinations violate, only ending the flow does.
-  if (action === 'migrate_workload' || violation.kind === 'TrafficRule' || isAgreement || running.openedByGlass?.includes(violation.name)) return movable ? 'migrate' : 'cut';
+  if (action === 'migrate_workload' || violation.kind === 'TrafficRule' || violation.kind === 'Agreement' || running.openedByGlass?.includes(violation.name)) return movable ? 'migrate' : 'cut';
   return 'report';
 }
 
@@ -83,17 +85,31 @@ function isMovable(set: PolicySet, facts: AdmissionFacts): boolean {
   return isAllowed(facts) && (facts.pod!.pinnedRegions ?? PLACES).some((region) => isAllowed(pinnedTo(region, facts)));
 }
 
+/**
+ * Those that say what becomes of the pod. An agreement that has ended does although another covers the data, if a policy needs the first;
+ * and a successor that is yet to begin does not. `refusingWith`: how many would refuse if that agreement were in force.
+ */
+function deciding({ agreements }: PolicySet, violations: readonly Violation[], time: number, refusingWith: (agreement: string) => number): Violation[] {
+  const refusing = violations.filter(isRefusing);
+  const isEarly = (one: Violation) => isNotInForce(one) && agreements.some((agreement) => agreement.name === one.name && isToBegin(agreement, time));
+  const ended = violations.filter((one) => isNotInForce(one) && !isEarly(one));
+  const needed = ended.filter((one) => !isRefusing(one) && refusingWith(one.name) < refusing.length);
+  return [...refusing.filter((one) => ended.length === 0 || !isEarly(one)), ...needed.map((one): Violation => ({ ...one, action: 'reject_workload' }))];
+}
+
 /** By all its violations, however many: enough that are only reported must not hide one that cuts it off. */
 function judgeAs(set: PolicySet, running: RunningPod): Judgement {
   const { facts, region, node, time } = running;
   const now = { ...facts, time };
-  const ofRules = evaluate(set, region === undefined ? now : pinnedTo(region, now), { whole: true, ...(node ? { node } : {}) });
-  const whole = node ? withAttestation(ofRules, set, now, node) : ofRules;
+  const verdictIf = (circumstances: Pick<Circumstances, 'revived'>): Verdict => {
+    const ofRules = evaluate(set, region === undefined ? now : pinnedTo(region, now), { ...circumstances, whole: true, ...(node ? { node } : {}) });
+    return node ? withAttestation(ofRules, set, now, node) : ofRules;
+  };
+  const whole = verdictIf({});
   const verdict = { ...whole, violations: whole.violations.slice(0, MAX_LISTED) };
   if (verdict.decision === 'allow') return { verdict, remedy: 'none' };
   const movable = isMovable(set, now);
-  const refusing = whole.violations.filter(({ action }) => action !== 'audit');
-  return refusing.reduce<Judgement>(
+  return deciding(set, whole.violations, time, (revived) => verdictIf({ revived }).violations.filter(isRefusing).length).reduce<Judgement>(
     (gravest, violation) => {
       const remedy = remedyOf(set, violation, running, movable);
       return gravest.because === undefined || graver(remedy, gravest.remedy) !== gravest.remedy ? { verdict, remedy, because: violation } : gravest;

@@ -15,6 +15,8 @@ export function inForce(agreement: Agreement, time: number): boolean {
   return agreement.state === 'InForce' && Date.parse(agreement.spec.terms.validFrom) <= time && time < Date.parse(agreement.spec.terms.validUntil);
 }
 
+export const isToBegin = ({ state, spec }: Agreement, time: number): boolean => state === 'InForce' && time < Date.parse(spec.terms.validFrom);
+
 /** Agreements that require the policy unchanged (docs/adr/0003): from their deployment on, also before they begin. */
 export const requiredBy = ({ agreements }: PolicySet, policy: string): string[] =>
   agreements.filter(({ state, spec }) => state === 'InForce' && spec.terms.requiredPolicies.includes(policy)).map(({ name }) => name);
@@ -69,13 +71,13 @@ function regionsOf(covering: readonly Agreement[]): string[] | null {
 }
 
 /** Agreements that the data names, in force and not. */
-function named({ agreements }: CompiledPolicySet, names: readonly string[], time: number): { valid: Agreement[]; others: Violation[] } {
+function named({ agreements }: CompiledPolicySet, names: readonly string[], time: number, revived: string | undefined): { valid: Agreement[]; others: Violation[] } {
   const valid: Agreement[] = [];
   const others: Violation[] = [];
   for (const name of names) {
     const agreement = agreements.get(name);
     if (!agreement) others.push(agreementViolation(name, 'exists', `agreement ${name} is not on the ledger`, `deploy Agreement ${name}, signed by all its parties, or name another`));
-    else if (!inForce(agreement, time)) others.push(notInForce(agreement, time));
+    else if (!inForce(agreement, time) && name !== revived) others.push(notInForce(agreement, time));
     else valid.push(agreement);
   }
   return { valid, others };
@@ -91,8 +93,9 @@ function missing(facts: AdmissionFacts, { agreements }: DataFacts): Violation[] 
   return required(`cluster ${cluster} admits data only under an agreement of its party, and namespace ${namespace.name} does not say whose data it holds`, `label the namespace ${LABELS.party}: NAME, a party of the agreement`);
 }
 
-export function checkAgreements(policies: CompiledPolicySet, facts: AdmissionFacts, data: DataFacts, agreementRequired: boolean): LegalFinding {
-  const { valid, others } = named(policies, data.agreements, facts.time);
+/** `revived`: one that is taken to be in force. */
+export function checkAgreements(policies: CompiledPolicySet, facts: AdmissionFacts, data: DataFacts, agreementRequired: boolean, revived?: string): LegalFinding {
+  const { valid, others } = named(policies, data.agreements, facts.time, revived);
   const places = [data.sourceRegion, ...(facts.pod?.pinnedRegions ?? [])];
   const gaps = valid.map((agreement) => uncovered(agreement, facts, data, places));
   const covering = valid.filter((_, index) => gaps[index] === '');

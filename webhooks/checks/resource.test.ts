@@ -150,6 +150,17 @@ describe('checkResource', () => {
     });
   });
 
+  it('warns of the replicas that a successor will allow', async () => {
+    const context = testContext();
+    const present = policySet().agreements[0]!;
+    const successor = { ...present, name: 'next', spec: { ...present.spec, terms: { ...present.spec.terms, maxReplicas: 1, validFrom: '2098-01-01T00:00:00Z', validUntil: '2099-01-01T00:00:00Z' } } };
+    context.client.policies = policySet({ agreements: [present, successor], protocol: 2 });
+    expect(await asked(resourceRequest('Workload', workload({ replicas: 3, agreementRefs: [present.name, 'next'] })), context)).toMatchObject({
+      decision: 'allow',
+      warnings: expect.arrayContaining([expect.stringContaining('agreement next allows 1 of one workload from 2098-01-01T00:00:00Z on')]) as string[],
+    });
+  });
+
   it('lets a Workload that is refused by now shrink, but neither grow nor change besides', async () => {
     const refused = (changes: object) => workload({ agreementRefs: ['ended'], ...changes });
     const oldObject = resourceRequest('Workload', refused({ replicas: 10 })).object;
