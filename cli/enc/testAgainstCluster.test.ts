@@ -1,6 +1,7 @@
 // kubectl enc test without --policies: by the policies of the chain, in the namespaces that the cluster has.
 import path from 'node:path';
 import { beforeEach, expect, it, vi } from 'vitest';
+import { signAgreement } from '../../chain/client/agreementSignatures.js';
 import { signException } from '../../chain/client/exceptionSignatures.js';
 import { generateEd25519 } from '../../crypto/ed25519.js';
 import { anAgreement, anException, aNode, aPolicy, aPolicySet, aRule, euOnly } from '../../policy/testing/builders.js';
@@ -73,4 +74,55 @@ it.each([
 ])('asks the committed nodes: %s', async (_name, region, expression, says) => {
   set = aPolicySet({ policies: [requiring(expression)] });
   expect(await test(publicIn(region))).toEqual({ exitCode: 0, text: expect.stringMatching(says) as string });
+});
+
+const keys = { bank: generateEd25519(), processor: generateEd25519() };
+function agreed(name: string, regions: ('EU' | 'US')[], state?: 'Terminated') {
+  const one = anAgreement(name, { classifications: ['Public'], regions, validUntil: '2999-01-01T00:00:00Z' }, state);
+  const parties = [{ name: 'bank', role: 'controller', publicKey: keys.bank.publicKey }, { name: 'processor', role: 'processor', publicKey: keys.processor.publicKey }] as typeof one.spec.parties;
+  return { ...one, spec: Object.values(keys).reduce(signAgreement, { ...one.spec, parties }) };
+}
+const under = (name: string, region: string, spec: object) => publicIn(region).replace('labels:', `annotations: { enc.metanode.io/agreements: ${name} }, labels:`) + manifest('Agreement', name, spec);
+
+it.each([[undefined, 0], ['Terminated', 1]] as const)('leaves an agreement of the chain as it is (%s) where its file is unchanged', async (state, exitCode) => {
+  set = aPolicySet({ agreements: [agreed('pay', ['EU'], state)] });
+  expect(await test(under('pay', 'EU', agreed('pay', ['EU']).spec))).toEqual({ exitCode, text: expect.not.stringContaining('Agreement') as string });
+});
+
+it.each([undefined, 'Terminated'] as const)('judges by the agreement of the chain (%s) where its file has other terms', async (state) => {
+  set = aPolicySet({ agreements: [agreed('pay', ['EU'], state)] });
+  const { spec } = agreed('pay', ['EU', 'US']);
+  expect(await test(under('pay', 'US', spec))).toEqual({ exitCode: 1, text: expect.stringMatching(/^1 of 1 would be refused; the cluster would refuse to change Agreement pay/) as string });
+  expect(await test(manifest('Agreement', 'pay', spec))).toMatchObject({ exitCode: 1 });
+});
+
+it('does not count a version that is deployed under another name', async () => {
+  set = aPolicySet({ agreements: [agreed('pay', ['EU'], 'Terminated')] });
+  expect(await test(under('copy', 'EU', agreed('pay', ['EU']).spec))).toEqual({ exitCode: 1, text: expect.stringMatching(/^1 of 1 would be refused; .*refuse Agreement copy.* as Agreement pay/) as string });
+});
+
+it('counts a new agreement as in force, and warns unless all parties have signed this text', async () => {
+  const { spec } = agreed('pay', ['EU']);
+  const says = async (changed: object) => (await test(under('pay', 'EU', { ...spec, ...changed }))).text;
+  expect(await test(under('pay', 'EU', spec))).toEqual({ exitCode: 0, text: expect.not.stringContaining('Agreement') as string });
+  expect(await says({ signatures: spec.signatures.slice(0, 1) })).toMatch(/^pass .*Agreement pay counts as in force here, but .*processor has not signed/ms);
+  expect(await says({ version: '2.0' })).toMatch(/^pass .*Agreement pay counts as in force here, but .*is not bank's signature under this text/ms);
+});
+
+const relabelled = (name: string, labels: string) => `apiVersion: v1\nkind: Namespace\nmetadata: { name: ${name}, labels: { ${labels} } }\n`;
+
+it('judges by the labels that a namespace has where the cluster would not let it leave enforcement', async () => {
+  const off = relabelled('shop', "enc.metanode.io/enforced: 'false'");
+  expect(await test(pod('web', 'shop') + off)).toEqual({ exitCode: 1, text: expect.stringMatching(/^1 of 1 would be refused; .*Namespace shop \(NamespaceLeavesEnforcement\)/) as string });
+  expect(await test(off.replace('shop', 'free'))).toMatchObject({ exitCode: 2 });
+  expect(await runEnc(addTestCommand, ['test', temporaryFolder({ 'a.yaml': off }), '-n', 'free'])).toMatchObject({ exitCode: 1 });
+});
+
+it('does so where it would leave a policy, and takes labels that bring it under one', async () => {
+  const where = (operator: 'Exists' | 'DoesNotExist') => aPolicySet({ policies: [aPolicy('p', { rules: [aRule({ match: { namespaceSelector: { matchExpressions: [{ key: 'tier', operator }] } }, requirement: { expression: 'false' } })] })] });
+  const text = publicIn('EU') + relabelled('shop', 'tier: gold');
+  set = where('DoesNotExist');
+  expect(await test(text)).toEqual({ exitCode: 1, text: expect.stringMatching(/^1 of 1 would be refused; .*NamespaceLeavesPolicy/) as string });
+  set = where('Exists');
+  expect(await test(text)).toEqual({ exitCode: 1, text: '1 of 1 would be refused' });
 });

@@ -7,12 +7,13 @@ import { utcTime } from '../bpci/flags.js';
 import { inputName } from '../readInput.js';
 import { openCluster } from './clusterReader.js';
 import { kubeconfigFile } from './config.js';
-import { refusedChanges, unapproved, withApproved, withPinned } from './manifests/asTaken.js';
+import { refusedChanges, unapproved, unsigned, withApproved, withPinned } from './manifests/asTaken.js';
 import { clusterDefaultsOf } from './manifests/clusterDefaults.js';
 import { judge, type Judged } from './manifests/judge.js';
 import { isPolicy, policiesOf } from './manifests/policiesOf.js';
 import { namespacesOf, nodesOf, questionsOf } from './manifests/questionsOf.js';
 import { readManifests, type Manifest } from './manifests/readManifests.js';
+import { relabelled } from './manifests/relabelled.js';
 import { FORMATS, report, type Format } from './manifests/report.js';
 import { chainOptions, clusterOptions, type ClusterFlags, type Print } from './options.js';
 import type { ChainFlags } from './config.js';
@@ -41,16 +42,24 @@ export function addTestCommand(program: Command, print: Print): void {
     const manifests = readManifests('FILE', files);
     const chain = flags.policies ? undefined : await inForce(flags);
     const wanted = policiesOf([...(flags.policies ? readPolicies(flags.policies) : []), ...manifests], chain?.set);
-    const applied = appliedAt(flags);
-    const set = withApproved(chain?.set, chain ? withPinned(chain.set, wanted) : wanted, applied);
-    const judged = judgeAll(manifests, set, flags, chain ? await surroundingsOf(manifests, flags) : without(flags), chain?.nodes);
+    const { set, remarks, refused } = taken(chain?.set, wanted, appliedAt(flags));
+    const { namespace, labels } = chain ? await surroundingsOf(manifests, flags) : without(flags);
+    const namespaces = relabelled(chain?.set, labels, namespacesOf(manifests));
+    const judged = judgeAll(manifests, set, flags, { namespace, labels: namespaces.labels }, chain?.nodes);
     if (judged.length > 0) print(report(judged, flags.output));
     const asked = judged.filter(({ skipped }) => !skipped).length;
-    if (asked === 0) throw new CliError(`${files.map(inputName).join(', ')}: no pod, nothing with a pod template and no Workload of an enforced namespace is in there`);
-    if (flags.output === 'table') for (const line of unapproved(chain?.set, { ...wanted, policies: set.policies }, applied)) print(line);
-    const against = [...refusedOf(judged, asked), ...(chain ? refusedChanges(chain.set, wanted) : [])];
+    const against = [...refusedOf(judged, asked), ...refused, ...namespaces.refused];
+    if (asked === 0 && against.length === 0) throw new CliError(`${files.map(inputName).join(', ')}: no pod, nothing with a pod template and no Workload of an enforced namespace is in there`);
+    if (flags.output === 'table') for (const line of remarks) print(line);
     if (against.length > 0) throw new CliError(against.join('; '), 1);
   });
+}
+
+/** What is in force once `wanted` is applied at `time`. `before`: of the chain. */
+function taken(before: PolicySet | undefined, wanted: PolicySet, time: number): { set: PolicySet; remarks: string[]; refused: string[] } {
+  const kept = before ? withPinned(before, wanted) : wanted;
+  const remarks = [...unapproved(before, kept, time), ...(before ? unsigned(before, kept) : [])];
+  return { set: withApproved(before, kept, time), remarks, refused: before ? refusedChanges(before, wanted) : [] };
 }
 
 /** The files are applied now, also where a later time is asked about. */
@@ -71,15 +80,13 @@ function readPolicies(files: string[]): Manifest[] {
 interface Surroundings {
   /** Of objects that name none. */
   namespace: string;
-  /** As the cluster has them. */
+  /** Of the namespaces that are known. */
   labels: ReadonlyMap<string, Record<string, string>>;
 }
 
 function judgeAll(manifests: readonly Manifest[], set: PolicySet, { at = Date.now() }: Flags, { namespace, labels }: Surroundings, committed?: readonly NodeFacts[]): Judged[] {
-  const own = namespacesOf(manifests);
   const nodes = nodesOf(manifests);
-  // Applying leaves the labels that others gave a namespace.
-  const namespaceLabels = (name: string) => (own.has(name) || labels.has(name) ? { ...labels.get(name), ...own.get(name) } : undefined);
+  const namespaceLabels = (name: string) => labels.get(name);
   const asked = questionsOf(manifests, { set, namespace, namespaceLabels, defaults: clusterDefaultsOf(manifests, namespace), now: at });
   return asked.map((question) => judge(set, question, nodes, committed));
 }
@@ -99,7 +106,7 @@ async function surroundingsOf(manifests: readonly Manifest[], flags: Flags): Pro
   if (file === undefined) return without(flags);
   const cluster = openCluster(file, flags.context);
   const { namespace = cluster.namespace } = flags;
-  const names = new Set(manifests.map(({ metadata }) => metadata.namespace ?? namespace));
+  const names = new Set([...manifests.map(({ metadata }) => metadata.namespace ?? namespace), ...namespacesOf(manifests).keys()]);
   const found = await Promise.all([...names].map(async (name) => [name, await cluster.get<{ metadata: { labels?: Record<string, string> } }>(`/api/v1/namespaces/${encodeURIComponent(name)}`)] as const));
   return { namespace, labels: new Map(found.flatMap(([name, there]) => (there ? [[name, there.metadata.labels ?? {}]] : []))) };
 }

@@ -54,6 +54,12 @@ function labelGuards(name: string, before: State, after: State): Violation[] {
   return [guard('TooLarge', `namespace ${name} would have ${count} labels; at most ${MOST_LABELS} of one that is enforced are recorded`, 'give it fewer')];
 }
 
+/** What anybody but the operator is refused. Pure. */
+export function relabellingGuards(set: PolicySet, name: string, oldObject: Labelled | null, object: Labelled | null): Violation[] {
+  const [before, after] = [stateOf(set, name, oldObject), stateOf(set, name, object)];
+  return [...guardsOf(set, name, before, after), ...labelGuards(name, before, after)];
+}
+
 /** Its pods are never asked about, so that they wait for nobody. */
 export const hostNamespace = (names: string): Violation =>
   guard('HostNamespace', `pods of ${names} are let in without a verdict (--host-namespaces), and would be removed for want of one`, 'enforce other namespaces; or take it off that list first');
@@ -63,7 +69,7 @@ export const checkNamespace: Check = async (request, context) => {
   const set = context.client.policySet();
   const name = request.name || request.object?.metadata?.name || '';
   const [before, after] = [stateOf(set, name, request.oldObject), stateOf(set, name, request.object)];
-  const guards = request.user === context.operatorUser ? operatorsGuards(set, name, before, after) : [...guardsOf(set, name, before, after), ...labelGuards(name, before, after)];
+  const guards = request.user === context.operatorUser ? operatorsGuards(set, name, before, after) : relabellingGuards(set, name, request.oldObject, request.object);
   if (before.by === after.by && guards.length === 0) return null;
   if (after.by !== null && holdsNobodyUp(name, context)) guards.push(hostNamespace(name));
   return factsOf(request, context, {

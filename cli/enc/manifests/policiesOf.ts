@@ -55,7 +55,13 @@ function mustBeKnown({ file, apiVersion, kind, metadata }: Manifest): void {
     throw new CliError(`${file}: ${kind} ${metadata.name} of ${apiVersion}: there is none; ${API_VERSION} has ${KINDS.join(', ')}`);
 }
 
-/** `base` with the objects of the files put in the place of those of their kind and name. Agreements in files count as in force within their dates. */
+/** The same terms again change nothing: one that has ended stays so. */
+function asDeployed(agreement: Named<Agreement['spec']>, base: PolicySet | undefined): PolicySet['agreements'][number] {
+  const hash = agreementHash(agreement.spec);
+  return base?.agreements.find(({ name, spec }) => name === agreement.name && agreementHash(spec) === hash) ?? { ...agreement, state: 'InForce', hash };
+}
+
+/** `base` with the objects of the files put in the place of those of their kind and name. Agreements that it has not count as in force within their dates. */
 export function policiesOf(manifests: readonly Manifest[], base?: PolicySet): PolicySet {
   manifests.forEach(mustBeKnown);
   const ours = manifests.filter(isPolicy);
@@ -65,7 +71,7 @@ export function policiesOf(manifests: readonly Manifest[], base?: PolicySet): Po
     policyHeight: base?.policyHeight ?? 0,
     protocol: base ? protocolOf(base) : SUPPORTED_PROTOCOL,
     clusters: over<Named<EncCluster['spec']>>(base?.clusters, named(ours, 'EncCluster')),
-    agreements: over(base?.agreements, named(ours, 'Agreement').map((agreement) => ({ ...agreement, state: 'InForce' as const, hash: agreementHash(agreement.spec as Agreement['spec']) }))),
+    agreements: over(base?.agreements, named(ours, 'Agreement').map((agreement) => asDeployed(agreement, base))),
     policies: over(base?.policies, named(ours, 'BisoPolicy')),
     rules: over(base?.rules, named(ours, 'TrafficRule')),
     exceptions: over(base?.exceptions, named(ours, 'PolicyException')),
