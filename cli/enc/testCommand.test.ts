@@ -190,6 +190,24 @@ spec:
     expect(await test(file('user.yaml', workload()), '--policies', byReplicaSet)).toMatchObject({ exitCode: 0, printed: expect.stringContaining('who applies it is judged too') as string });
   });
 
+  it('asks as the Job controller about a Workload of that kind', async () => {
+    const job = file('job.yaml', workload().replace('kind: Deployment', 'kind: Job'));
+    expect(await test(job, '--policies', policy('request.user == "system:serviceaccount:kube-system:job-controller"'))).toMatchObject({ exitCode: 0 });
+  });
+
+  it.each([['', 0], ['gke.io/optimize-utilization-scheduler', 0], ['volcano', 1]])('replaces the scheduler "%s" only if the webhooks do', async (name, exitCode) => {
+    expect(await test(file('scheduler.yaml', `${inEu}  schedulerName: '${name}'`), '--policies', sovereignty)).toMatchObject({ exitCode });
+  });
+
+  it.each([
+    ['enc-system', 1, /^FAIL +Red +Pod enc-system\/agent +HostAccess/m],
+    ['kube-public', 0, /^skip .*namespace kube-public is never enforced.*warning: refused unless .*hostNamespaces/ms],
+    ['kube-system', 0, /^(?!.*agent)/s],
+  ])('tells what becomes of a pod of %s that reaches into its node', async (namespace, exitCode, says) => {
+    const agent = file('agent.yaml', pod('  hostPID: true\n').replace('name: web', `name: agent\n  namespace: ${namespace}`));
+    expect(await test(agent, inside, '--policies', sovereignty)).toMatchObject({ exitCode, printed: expect.stringMatching(says) as string });
+  });
+
   it('warns of what would be let in and then placed nowhere', async () => {
     const everywhere = pod().replace('region: EU', 'region: Global').replace('  nodeSelector: { topology.kubernetes.io/region: US }\n', '');
     const { exitCode, printed } = await test(file('global.yaml', everywhere), '--policies', policy('pod.cpuMillis < 1000'));

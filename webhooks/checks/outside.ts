@@ -19,7 +19,7 @@ export const noted = (violation: Violation): Violation => ({ ...violation, cure:
 export const nothingToReach = ({ client }: CheckContext) => client.policySet().clusters.length === 0;
 
 /** The mainnet's own pods need nothing of their nodes. */
-const isRefused = (namespace: string, context: CheckContext) => namespace === SYSTEM_NAMESPACE || !holdsNobodyUp(namespace, context);
+export const refusesHostAccess = (namespace: string, context: Pick<CheckContext, 'hostNamespaces'>) => namespace === SYSTEM_NAMESPACE || !holdsNobodyUp(namespace, context);
 
 /** Those by which it could be enforced: anybody may write more labels than a record holds, and then there would be none. */
 function enforcingLabels(labels: Labels, { client }: CheckContext): Labels {
@@ -37,7 +37,7 @@ export const recordedLabels = (labels: Labels, context: CheckContext): Labels =>
 export async function podOutside(request: AdmissionRequest, context: CheckContext, refused: readonly Violation[] = []): Promise<AdmissionFacts | null> {
   const pod = podOf(request);
   const reaching = hostAccessGuards(pod);
-  const guards = [...refused, ...(isRefused(request.namespace, context) ? reaching : reaching.map(noted))];
+  const guards = [...refused, ...(refusesHostAccess(request.namespace, context) ? reaching : reaching.map(noted))];
   if (guards.length === 0 || nothingToReach(context)) return null;
   const namespace = { name: request.namespace, labels: await labelsOutside(request.namespace, context) };
   return factsOf(request, context, { namespace, object: podObjectOf(request), guards });

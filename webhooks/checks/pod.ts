@@ -103,7 +103,7 @@ function addMissing(kind: 'labels' | 'annotations', present: Record<string, stri
 const listed = (key: string, values: readonly string[]) => (values.length > 0 ? { [key]: values.join(',') } : {});
 
 /** What a pod has for which nobody chose a scheduler; the second on GKE with the autoscaling profile optimize-utilization. */
-const UNCHOSEN = [undefined, 'default-scheduler', 'gke.io/optimize-utilization-scheduler'];
+export const UNCHOSEN_SCHEDULERS = [undefined, 'default-scheduler', 'gke.io/optimize-utilization-scheduler'];
 
 /** Gives pods of enforced namespaces the certified scheduler and their identity; applied again, it adds nothing. */
 export const identifyPod: Mutation = async (request, context) => {
@@ -125,7 +125,7 @@ export const identifyPod: Mutation = async (request, context) => {
       }
     : {};
   return [
-    ...(UNCHOSEN.includes(pod.spec?.schedulerName) ? [{ op: 'add', path: '/spec/schedulerName', value: SCHEDULER_NAME }] : []),
+    ...(UNCHOSEN_SCHEDULERS.includes(pod.spec?.schedulerName) ? [{ op: 'add', path: '/spec/schedulerName', value: SCHEDULER_NAME }] : []),
     ...addMissing('labels', pod.metadata?.labels, labels),
     ...addMissing('annotations', pod.metadata?.annotations, annotations),
   ];

@@ -13,6 +13,8 @@ import type { AdmissionFacts, NodeFacts, PolicySet, Violation } from '../../../p
 import { notEnforced, workloadGuards } from '../../../policy/workloadGuards.js';
 import { podTemplate } from '../../../operator/workload/podTemplate.js';
 import { operatorsMarks } from '../../../webhooks/checks/operatorsMarks.js';
+import { refusesHostAccess } from '../../../webhooks/checks/outside.js';
+import { UNCHOSEN_SCHEDULERS } from '../../../webhooks/checks/pod.js';
 import { foreignCluster } from '../../../webhooks/checks/podIdentity.js';
 import { CliError } from '../../bpci/cliError.js';
 import { limitRangesIn, priorityOf, type ClusterDefaults } from './clusterDefaults.js';
@@ -75,10 +77,11 @@ function mustBePod({ file, kind, metadata }: Manifest, { metadata: own = {}, spe
 function admitted({ kind, spec }: Manifest, given: PodLike, cluster: string): PodLike {
   const { metadata, spec: own = {} } = asCreated(given);
   const claimed = kind === 'StatefulSet' ? ((spec as { volumeClaimTemplates?: unknown[] }).volumeClaimTemplates ?? []).map(() => ({ persistentVolumeClaim: {} })) : [];
-  const { schedulerName = 'default-scheduler', volumes = [] } = own;
+  const { volumes = [] } = own;
+  const schedulerName = own.schedulerName || 'default-scheduler';
   return {
     metadata: { ...metadata, labels: { [LABELS.cluster]: cluster, ...metadata?.labels } },
-    spec: { ...own, volumes: [...volumes, ...claimed], schedulerName: schedulerName === 'default-scheduler' ? SCHEDULER_NAME : schedulerName },
+    spec: { ...own, volumes: [...volumes, ...claimed], schedulerName: UNCHOSEN_SCHEDULERS.includes(schedulerName) ? SCHEDULER_NAME : schedulerName },
   };
 }
 
@@ -94,10 +97,16 @@ function clusterOf(set: PolicySet, namespace: { name: string; labels: Record<str
   return enforcingCluster(set, namespace) ?? (isEnforced ? (first?.name ?? 'not-registered') : null);
 }
 
-/** Nobody knows here which namespaces the webhooks let reach into nodes. */
-function outside(pod: PodLike, namespace: string): Pick<Asked, 'skipped' | 'warnings'> {
-  const warnings = hostAccessGuards(pod).map(({ message }) => `refused unless its namespace is among the chart's webhooks.hostNamespaces: ${message}`);
-  return { skipped: `namespace ${namespace} has not the labels by which an EncCluster enforces it`, warnings };
+/** Of a namespace that is not enforced. Nobody knows here which namespaces the webhooks let reach into nodes. */
+function outside(pod: PodLike, asked: Omit<Asked, 'warnings'>): Asked | [] {
+  const { namespace } = asked.object;
+  const isExempt = EXEMPT_NAMESPACES.includes(namespace);
+  const guards = refusesHostAccess(namespace, { hostNamespaces: [] }) ? hostAccessGuards(pod) : [];
+  if (isExempt && guards.length === 0) return [];
+  const isRefusedAnyway = refusesHostAccess(namespace, { hostNamespaces: [namespace] });
+  if (isRefusedAnyway) return { ...asked, facts: { ...asked.facts, guards }, warnings: [] };
+  const warnings = guards.map(({ message }) => `refused unless its namespace is among the chart's webhooks.hostNamespaces: ${message}`);
+  return { ...asked, skipped: `namespace ${namespace} ${isExempt ? 'is never enforced' : 'has not the labels by which an EncCluster enforces it'}`, warnings };
 }
 
 function isRead({ policies, rules }: PolicySet, variable: string): boolean {
@@ -110,7 +119,7 @@ const unknownPriority = (set: PolicySet, { spec }: PodLike): string[] =>
 
 /** Who creates its pods; '' where that is not known. */
 function userOf(manifest: Manifest): string {
-  const maker = isWorkload(manifest) ? MAKERS['Deployment'] : isTemplated(manifest) ? MAKERS[manifest.kind] : undefined;
+  const maker = isWorkload(manifest) ? MAKERS[withDefaults('Workload', manifest.spec as never).kind] : isTemplated(manifest) ? MAKERS[manifest.kind] : undefined;
   return maker === undefined ? '' : `system:serviceaccount:kube-system:${maker}-controller`;
 }
 
@@ -134,7 +143,7 @@ function questionOf(manifest: Manifest, given: PodLike, { set, namespace: fallba
   if (cluster === null) {
     const facts = { ...asked, data: null, pod: null, guards: [] };
     if (isWorkload(manifest)) return { file, object, facts: { ...facts, guards: [notEnforced(namespace)] }, warnings: [] };
-    return EXEMPT_NAMESPACES.includes(namespace) ? [] : { file, object, facts, ...outside(given, namespace) };
+    return outside(given, { file, object, facts });
   }
   const { spec = {} } = given;
   const priority = priorityOf(spec, defaults);
@@ -147,7 +156,7 @@ function questionOf(manifest: Manifest, given: PodLike, { set, namespace: fallba
   return { file, object, facts, warnings: [...(priority === undefined ? unknownPriority(set, given) : []), ...unknownUser(set, manifest)] };
 }
 
-/** Objects that make no pods, and those of the control plane's namespaces, are left out. */
+/** Objects that make no pods, and those of the control plane's namespaces that nothing refuses, are left out. */
 export function questionsOf(manifests: readonly Manifest[], surroundings: Surroundings): Asked[] {
   return manifests.flatMap((manifest) => {
     const pod = podOf(manifest);
