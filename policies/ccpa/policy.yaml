@@ -13,12 +13,12 @@ spec:
         regulations: [CCPA]
       requirement:
         agreementInForce: true
-        expression: 'agreements.exists(a, "CCPA" in a.regulations)'
+        expression: 'agreements.exists(a, "CCPA" in a.regulations && (data.sourceRegion in a.regions || "Global" in a.regions))'
       clause:
         text: A business that discloses personal information to a service provider or contractor for a business purpose shall enter into an agreement with it.
         regulation: CCPA
         article: 'Cal. Civ. Code § 1798.100(d)'
-        cure: name an Agreement in force that covers CCPA in agreementRefs
+        cure: name an Agreement in force that covers CCPA and the data's region in agreementRefs
     - name: reasonable-security
       match:
         regulations: [CCPA]

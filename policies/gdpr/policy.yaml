@@ -13,12 +13,12 @@ spec:
         regulations: [GDPR]
       requirement:
         agreementInForce: true
-        expression: 'agreements.exists(a, "GDPR" in a.regulations)'
+        expression: 'agreements.exists(a, "GDPR" in a.regulations && (data.sourceRegion in a.regions || "Global" in a.regions))'
       clause:
         text: Processing by a processor shall be governed by a contract or other legal act that is binding on the processor with regard to the controller.
         regulation: GDPR
         article: Art. 28(3)
-        cure: name an Agreement in force that covers GDPR in agreementRefs
+        cure: name an Agreement in force that covers GDPR and the data's region in agreementRefs
     - name: transfer-safeguards
       match:
         regulations: [GDPR]
@@ -66,6 +66,18 @@ spec:
         regulation: GDPR
         article: Art. 32(1)(a)
         cure: 'label the pod template enc.metanode.io/encryption-in-transit: required'
+    # A rule of its own, so that the one above is also asked where no node is known.
+    - name: encrypted-onward-placement
+      match:
+        regulations: [GDPR]
+        sourceRegions: [US, APAC]
+      requirement:
+        expression: 'node.region in [data.sourceRegion, "EU"] || ("enc.metanode.io/encryption-in-transit" in pod.labels && pod.labels["enc.metanode.io/encryption-in-transit"] == "required")'
+      clause:
+        text: Appropriate measures include the pseudonymisation and encryption of personal data.
+        regulation: GDPR
+        article: Art. 32(1)(a)
+        cure: 'label the pod template enc.metanode.io/encryption-in-transit: required, or run it in the region of its data or the EU'
     - name: confidentiality
       match:
         regulations: [GDPR]
