@@ -1,8 +1,9 @@
 // kubectl enc test without --policies: by the policies of the chain, in the namespaces that the cluster has.
 import path from 'node:path';
-import { beforeEach, expect, it, vi } from 'vitest';
-import { signAgreement } from '../../chain/client/agreementSignatures.js';
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { agreementHash, signAgreement } from '../../chain/client/agreementSignatures.js';
 import { signException } from '../../chain/client/exceptionSignatures.js';
+import { stateKeys } from '../../chain/types.js';
 import { generateEd25519 } from '../../crypto/ed25519.js';
 import { anAgreement, anException, aNode, aPolicy, aPolicySet, aRule, euOnly } from '../../policy/testing/builders.js';
 import { runEnc } from './testing/runEnc.js';
@@ -11,7 +12,9 @@ import { addTestCommand } from './testCommand.js';
 
 let set = aPolicySet();
 beforeEach(() => void (set = aPolicySet({ policies: [euOnly] })));
-const client = { policySet: () => set, listState: () => Promise.resolve([{ value: aNode('eu-1', { labels: { ssd: 'true' } }) }]) };
+const records = new Map<string, object>();
+afterEach(() => records.clear());
+const client = { policySet: () => set, getState: (key: string) => Promise.resolve({ value: records.get(key) }), listState: () => Promise.resolve([{ value: aNode('eu-1', { labels: { ssd: 'true' } }) }]) };
 vi.mock('./withChain.js', () => ({ withChain: (_flags: unknown, use: (chain: unknown) => unknown) => use({ client }) }));
 vi.mock('./config.js', async (original) => ({ ...(await original<object>()), kubeconfigFile: () => 'kubeconfig' }));
 vi.mock('./clusterReader.js', () => ({
@@ -94,6 +97,12 @@ it.each([undefined, 'Terminated'] as const)('judges by the agreement of the chai
   const { spec } = agreed('pay', ['EU', 'US']);
   expect(await test(under('pay', 'US', spec))).toEqual({ exitCode: 1, text: expect.stringMatching(/^1 of 1 would be refused; the cluster would refuse to change Agreement pay/) as string });
   expect(await test(manifest('Agreement', 'pay', spec))).toMatchObject({ exitCode: 1 });
+});
+
+it('does not bring back an agreement that has ended and was removed', async () => {
+  const { spec } = agreed('pay', ['EU']);
+  records.set(stateKeys.agreement(agreementHash(spec)), { name: 'pay', state: 'Terminated' });
+  expect(await test(under('pay', 'EU', spec))).toEqual({ exitCode: 1, text: '1 of 1 would be refused' });
 });
 
 it('does not count a version that is deployed under another name', async () => {

@@ -1,6 +1,7 @@
 // kubectl enc test: would these manifests be let in? Asked of the policies of a folder, or of those in force, without admitting anything.
 import { type Command, InvalidArgumentError } from 'commander';
-import { stateKeys, type NodeRecord } from '../../chain/types.js';
+import type { ChainClient } from '../../chain/client/types.js';
+import { stateKeys, type AgreementRecord, type NodeRecord } from '../../chain/types.js';
 import type { NodeFacts, PolicySet } from '../../policy/types.js';
 import { CliError } from '../bpci/cliError.js';
 import { utcTime } from '../bpci/flags.js';
@@ -40,7 +41,7 @@ export function addTestCommand(program: Command, print: Print): void {
     .option('-o, --output <format>', FORMATS.join(', '), format, 'table');
   clusterOptions(chainOptions(command)).action(async (files: string[], flags: Flags) => {
     const manifests = readManifests('FILE', files);
-    const chain = flags.policies ? undefined : await inForce(flags);
+    const chain = flags.policies ? undefined : await inForce(flags, policiesOf(manifests).agreements);
     const wanted = policiesOf([...(flags.policies ? readPolicies(flags.policies) : []), ...manifests], chain?.set);
     const { set, remarks, refused } = taken(chain?.set, wanted, appliedAt(flags));
     const { namespace, labels } = chain ? await surroundingsOf(manifests, flags) : without(flags);
@@ -91,8 +92,19 @@ function judgeAll(manifests: readonly Manifest[], set: PolicySet, { at = Date.no
   return asked.map((question) => judge(set, question, nodes, committed));
 }
 
-const inForce = (flags: Flags): Promise<{ set: PolicySet; nodes: NodeFacts[] }> =>
-  withChain(flags, async ({ client }) => ({ set: client.policySet(), nodes: (await client.listState<NodeRecord>(stateKeys.node(''))).map(({ value }) => value) })).catch(withoutChain);
+/** The ledger remembers agreements that ended and were removed from its policy set, and does not take their terms again. */
+async function withEnded(client: ChainClient, given: PolicySet['agreements']): Promise<PolicySet> {
+  const set = client.policySet();
+  const absent = given.filter(({ name }) => !set.agreements.some((one) => one.name === name));
+  const ended = await Promise.all(absent.map(async (one) => {
+    const { value } = await client.getState<AgreementRecord>(stateKeys.agreement(one.hash));
+    return value && value.state !== 'InForce' ? [{ ...one, state: value.state }] : [];
+  }));
+  return { ...set, agreements: [...set.agreements, ...ended.flat()] };
+}
+
+const inForce = (flags: Flags, given: PolicySet['agreements']): Promise<{ set: PolicySet; nodes: NodeFacts[] }> =>
+  withChain(flags, async ({ client }) => ({ set: await withEnded(client, given), nodes: (await client.listState<NodeRecord>(stateKeys.node(''))).map(({ value }) => value) })).catch(withoutChain);
 
 /** Who has named none may have none. */
 function withoutChain(cause: unknown): never {
