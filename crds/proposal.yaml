@@ -234,6 +234,7 @@ spec:
                     changed: { type: integer, format: int64, minimum: 0 }
                     withoutNodes: { type: boolean, description: 'What rules say of their nodes was not asked, so more may change: run kubectl enc diff-policy.' }
                     pods:
+                      description: The first of those that change.
                       type: array
                       maxItems: 100
                       items: { type: string, maxLength: 600 }

@@ -169,5 +169,6 @@ export interface AffectedPods {
   changed: number;
   /** What rules say of their nodes was not asked, so more may change: run kubectl enc diff-policy. */
   withoutNodes?: boolean;
+  /** The first of those that change. */
   pods?: string[];
 }

@@ -3,10 +3,13 @@ import type { ConditionInput } from '../../api/conditions.js';
 import type { Proposal, ProposalStatus } from '../../api/index.js';
 import { proposalIdOf, proposalInstruction, voteInstruction } from '../../chain/client/proposalObject.js';
 import { governanceKeys, type ProposalRecord } from '../../chain/governanceTypes.js';
+import { cutText } from '../../receipts/write/buildStatement.js';
 import { acceptedCondition } from './conditions.js';
 import type { InstructedParts, SeenInstructed } from './instructedKind.js';
 
 type Seen = SeenInstructed<Proposal, ProposalRecord>;
+/** What the schema of the status allows; the ledger keeps more. */
+const MOST = { pods: 100, outcomeBytes: 4_096 };
 const timeOf = (ms: number) => new Date(ms).toISOString();
 
 function ready({ id, record }: Seen): ConditionInput {
@@ -32,9 +35,9 @@ function shown(record: ProposalRecord): Omit<ProposalStatus, 'conditions'> {
     ...counted(record),
     closesAt: timeOf(closesAt),
     ...(executesAt === null ? {} : { executesAt: timeOf(executesAt) }),
-    ...(outcome === '' ? {} : { outcome }),
+    ...(outcome === '' ? {} : { outcome: cutText(outcome, MOST.outcomeBytes) }),
     ...(affected
-      ? { affected: { evaluated: affected.evaluated, changed: affected.changed, ...(affected.withoutNodes && { withoutNodes: true }), pods: affected.list.map(({ pod, from, to }) => `${pod.namespace}/${pod.name}: ${from} → ${to}`) } }
+      ? { affected: { evaluated: affected.evaluated, changed: affected.changed, ...(affected.withoutNodes && { withoutNodes: true }), pods: affected.list.slice(0, MOST.pods).map(({ pod, from, to }) => `${pod.namespace}/${pod.name}: ${from} → ${to}`) } }
       : {}),
   };
 }

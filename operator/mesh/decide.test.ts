@@ -33,6 +33,16 @@ describe('calls go to', () => {
     expect(served({ pods: [{ ...leaving, status: {} }, pod(3)], decided: healthy(), present: both })).toEqual([]);
   });
 
+  it.each(['127.0.0.1', '169.254.1.1', '0.0.0.0', '[::1]', '[fe80::1]', '[::ffff:10.0.0.2]'])('not to %s, for which Kubernetes would refuse the others too', (host) => {
+    const given = { service: service('ledger'), decided: healthy(`tcp://${host}:9000`, 'tcp://192.0.2.1:9000', 'tcp://[2001:db8::1]:9000') };
+    expect([decide(facts(given)).targets.map(({ address }) => address), codes(given)]).toEqual([['192.0.2.1', '2001:db8::1'], ['NoCalls']]);
+  });
+
+  it('not to a node whose name Kubernetes would refuse', () => {
+    const decided = { ...healthy(), targets: [{ url: 'tcp://192.0.2.1:9000', nodeId: 'a..b', weight: 1_000 }] };
+    expect(decide(facts({ service: service('ledger'), decided, believed: new Set(['a..b']) }))).toMatchObject({ targets: [], faults: [{ code: 'NoCalls' }] });
+  });
+
   it('what agents announced, at the port that has its number', () => {
     const announced = healthy('tcp://192.0.2.1:9000', 'http://192.0.2.1:8080', 'http://db.example:8080');
     const ports = [{ name: 'http', port: 80, targetPort: 8080 }, { name: 'db', port: 9000 }];

@@ -1,5 +1,5 @@
 // Decides where a Service's calls go: to those of its pods that are ready and that the chain found healthy (agreement 2.3). Pure.
-import { isIPv4, isIPv6 } from 'node:net';
+import { BlockList, isIPv4, isIPv6 } from 'node:net';
 import { selects } from '../../policy/labelSelector.js';
 import { endpointAddress } from '../resolver/endpointAddress.js';
 import type { Resolved } from '../resolver/serviceTable.js';
@@ -40,6 +40,12 @@ export function decide(facts: MeshFacts): MeshDecision {
   return 'ledger' in asked ? toAnnounced(facts) : toPods(facts, asked.pods);
 }
 
+/** The API server refuses a whole EndpointSlice for one of these (Kubernetes: ValidateEndpointIP). */
+const SPECIAL = { ipv4: new BlockList(), ipv6: new BlockList() };
+for (const [net, prefix] of [['0.0.0.0', 32], ['127.0.0.0', 8], ['169.254.0.0', 16], ['224.0.0.0', 24]] as const) SPECIAL.ipv4.addSubnet(net, prefix, 'ipv4');
+for (const [net, prefix] of [['::', 127], ['::ffff:0:0', 96], ['fe80::', 10], ['ff00::', 8]] as const) SPECIAL.ipv6.addSubnet(net, prefix, 'ipv6');
+const isSpecial = (address: string): boolean => (isIPv4(address) ? SPECIAL.ipv4.check(address, 'ipv4') : SPECIAL.ipv6.check(address, 'ipv6'));
+
 /** Endpoints of no pod have a number alone: it has to be that of one port. */
 function toAnnounced({ service, decided, believed }: MeshFacts): MeshDecision {
   const { ports = [] } = service.spec;
@@ -49,6 +55,8 @@ function toAnnounced({ service, decided, believed }: MeshFacts): MeshDecision {
     const servicePorts = ports.length === 1 ? ports : ports.filter(({ port: own, targetPort = own }) => targetPort === port);
     if (!believed.has(nodeId)) faults.push({ code: 'NoCalls', message: `${url} gets no calls: node ${nodeId} is of an account whose endpoints do not count here; name it in the operator's --node-accounts (chart: accounts.nodes)` });
     else if (!isIPv4(address) && !isIPv6(address)) faults.push({ code: 'NoCalls', message: `${url} gets no calls: Kubernetes leads them to IP addresses alone; announce it by its address` });
+    else if (isSpecial(address)) faults.push({ code: 'NoCalls', message: `${url} gets no calls: Kubernetes leads none to a loopback, link-local, unspecified or IPv4-mapped address; announce it by one that other nodes reach` });
+    else if (/\.[.-]|-\./.test(nodeId)) faults.push({ code: 'NoCalls', message: `${url} gets no calls: ${nodeId} is no name of a node for Kubernetes; commit it under a DNS name` });
     else if (servicePorts.length === 0) faults.push({ code: 'BadPort', message: `spec.ports: none has targetPort ${port}, at which ${url} serves; add it` });
     else return servicePorts.map((servicePort) => ({ address, port, servicePort, nodeName: nodeId }));
     return [];

@@ -55,6 +55,13 @@ describe('LostNodes', () => {
     expect(nodes.receipt(receipt('node.beat', 'Heard', 'a', { returned: ['a'] }))).toEqual(['a']);
     expect(nodes.why('a')).toBeUndefined();
   });
+  it('knows who came back also where they are too many for the receipt', () => {
+    const nodes = new LostNodes();
+    nodes.block(block(1_000, 'a', 'b'));
+    for (const name of ['a', 'b']) nodes.receipt(receipt('node.lost', 'Lost', name));
+    nodes.block(block(60_000, 'a'));
+    expect(nodes.receipt({ ...receipt('node.beat', 'Heard', 'a', { leftOut: 'too long' }), timestamp: 60_000 })).toEqual(['a']);
+  });
   it('begins with what the ledger says', () => {
     const nodes = new LostNodes();
     nodes.begin([{ name: 'a', lost: 'gone' }, { name: 'b' }] as NodeRecord[], [{ name: 'a', time: 1_000 }, { name: 'b', time: 2_000 }], 1);

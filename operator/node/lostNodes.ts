@@ -1,6 +1,7 @@
 // Which nodes are lost, and which have fallen silent and are to be declared lost: told from the finalised blocks' beats.
 import { NODE_SILENT_MS, type FinalisedBlock, type NodeRecord, type SignedTransaction } from '../../chain/types.js';
 import type { ReceiptPredicate, Statement } from '../../receipts/types.js';
+import { isLeftOut } from '../ledger/isLeftOut.js';
 
 /** Beyond the ledger's own limit, which counts up to the block before. */
 const MARGIN_MS = 1_000;
@@ -51,7 +52,7 @@ export class LostNodes {
   }
 
   /** Names of nodes that were lost or came back by it. */
-  receipt({ operationType, code, object, reason, details, blockHeight }: ReceiptPredicate): string[] {
+  receipt({ operationType, code, object, reason, details, blockHeight, timestamp }: ReceiptPredicate): string[] {
     // A node that was lost then may be back, and its pods would be removed.
     if (blockHeight <= this.#begunAt) return [];
     if (operationType === 'node.lost' && code === 'Lost') {
@@ -63,7 +64,7 @@ export class LostNodes {
       return this.#lost.delete(object!.name) ? [object!.name] : [];
     }
     if (operationType !== 'node.beat' || code !== 'Heard') return [];
-    const returned = (details as { returned?: string[] } | undefined)?.returned ?? [];
+    const returned = isLeftOut(details) ? [...this.#lost.keys()].filter((name) => this.#beats.get(name)?.time === timestamp) : ((details as { returned?: string[] } | undefined)?.returned ?? []);
     for (const name of returned) this.#lost.delete(name);
     return returned;
   }

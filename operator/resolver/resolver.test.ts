@@ -194,4 +194,8 @@ describe('the servers', () => {
     expect(of({ operationType: 'node.remove', outcome: 'applied', details: { balanced: ['a/b'] } })).toEqual(['a/b']);
     expect(of({ operationType: 'node.beat', outcome: 'applied' })).toEqual([]);
   });
+  it('read all services again where a receipt has no room to name those that changed', () => {
+    const predicate = { operationType: 'node.remove', outcome: 'applied', details: { leftOut: 'too long' } };
+    expect(changedBy({ statements: [JSON.stringify({ predicate })] } as unknown as FinalisedBlock, ['a/b'])).toEqual(['a/b']);
+  });
 });

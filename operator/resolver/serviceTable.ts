@@ -2,6 +2,7 @@
 import type { ChainClient } from '../../chain/client/types.js';
 import { stateKeys, type FinalisedBlock, type LoadBalancingDecision, type NodeRecord } from '../../chain/types.js';
 import type { Statement } from '../../receipts/types.js';
+import { isLeftOut } from '../ledger/isLeftOut.js';
 import { isOfCluster, type NodeAccounts } from '../ledger/nodeAccounts.js';
 import { describeError } from '../../kube/describeError.js';
 import type { Logger } from '../runtime/logger.js';
@@ -35,14 +36,14 @@ export async function nodesOf(accounts: NodeAccounts, { targets, height }: Resol
 
 const BALANCING = /^(endpoint\.|node\.remove$)/;
 
-/** Services whose sharing a block changed. */
-export function changedBy({ statements }: FinalisedBlock): string[] {
+/** Services whose sharing a block changed; all that are `known` where a receipt has no room to name them. */
+export function changedBy({ statements }: FinalisedBlock, known: Iterable<string> = []): string[] {
   const changed = new Set<string>();
   for (const text of statements) {
-    if (!text.includes('"balanced"')) continue;
+    if (!text.includes('"balanced"') && !text.includes('"leftOut"')) continue;
     const { predicate } = JSON.parse(text) as Statement;
     if (predicate.outcome !== 'applied' || !BALANCING.test(predicate.operationType)) continue;
-    for (const serviceId of (predicate.details as { balanced?: string[] } | undefined)?.balanced ?? []) changed.add(serviceId);
+    for (const serviceId of isLeftOut(predicate.details) ? known : ((predicate.details as { balanced?: string[] } | undefined)?.balanced ?? [])) changed.add(serviceId);
   }
   return [...changed];
 }
@@ -79,7 +80,7 @@ export class ServiceTable {
   /** Can be called again where it failed. */
   async start(): Promise<void> {
     this.#unsubscribe ??= this.client.onBlock((block) => {
-      for (const serviceId of changedBy(block)) void this.#read(serviceId, block.header.height);
+      for (const serviceId of changedBy(block, this.#services.keys())) void this.#read(serviceId, block.header.height);
     });
     for (const { value } of await this.client.listState<LoadBalancingDecision>(stateKeys.balancing(''))) await this.#take(resolvedOf(value));
     this.#synced = true;

@@ -174,6 +174,14 @@ describe('what another operator began', () => {
     expect(api.patch).toHaveBeenCalledWith('/api/v1/namespaces/free/pods/low/status', expect.anything(), { metadata: { uid: 'low' }, status: { conditions: [expect.objectContaining({ type: 'DisruptionTarget', status: 'True' })] } });
   });
 
+  it('victims that are too many for the receipt are read from the ledger', async () => {
+    const waits = { outcome: 'failed', code: 'Waiting', details: { leftOut: 'too long' } };
+    const answers = { 'placement.request': waits, 'placement.preempt': { code: 'Preempted' } };
+    const { reconciler, api } = stand({ pods: [podOf('high'), podOf('low', { node: 'eu-1', phase: 'Running' })], answers, decision: { preemption: { victims: ['low'] } } as never });
+    await reconciler.reconcile('high');
+    expect(api.delete.mock.calls).toEqual([deleted('low')]);
+  });
+
   it('a pod whose placement has ended before it was bound goes, so that its controller makes another', async () => {
     const { reconciler, api } = stand({ pods: [podOf('p')], answers: { 'placement.request': { outcome: 'refused', code: 'AlreadyEnded' } }, decision: { targetNode: 'eu-1', state: 'Failed' } });
     await reconciler.reconcile('p');

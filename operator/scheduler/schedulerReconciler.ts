@@ -3,7 +3,7 @@ import { boundedCache } from '../../api/boundedCache.js';
 import { Gate } from '../../api/gate.js';
 import { legacyPodSpecHash, podSpecHash } from '../../chain/client/podSpecHash.js';
 import type { ChainClient, FinalisedResult } from '../../chain/client/types.js';
-import { stateKeys, type SchedulingDecision } from '../../chain/types.js';
+import { stateKeys, type SchedulingDecision, type WaitingRecord } from '../../chain/types.js';
 import { constraintsFrom } from '../../policy/pod/constraintsFrom.js';
 import { nodeTerms } from '../../policy/pod/podFacts.js';
 import type { PodLike } from '../../policy/pod/podLike.js';
@@ -11,6 +11,7 @@ import type { ResourceUsage } from '../../receipts/types.js';
 import { cutText } from '../../receipts/write/buildStatement.js';
 import type { NodeRegions } from '../enforcement/nodeRegions.js';
 import type { ChainWriter } from '../ledger/chainWriter.js';
+import { isLeftOut } from '../ledger/isLeftOut.js';
 import { LedgerVersion } from '../ledger/ledgerVersion.js';
 import type { PassResult, Reconciler } from '../runtime/controller.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
@@ -244,12 +245,18 @@ export class SchedulerReconciler implements Reconciler {
     if (code === 'AlreadyEnded' && (memory.decision = await this.#readDecision(pod.metadata.uid, height))) return this.#follow(pod, memory);
     if (code === NOT_ADMITTED && (memory.tooEarly += 1) <= TOO_EARLY_AT_MOST) throw new SchedulingError(code, reason);
     // Whatever changes in the cluster, it brings no verdict: any pod may name this scheduler, and each question would leave another receipt.
-    const { preemption, triedAt = height } = (result.details ?? {}) as { preemption?: { victims: string[] }; triedAt?: number };
+    const { preemption, triedAt = height } = await this.#detailsOf(pod, result);
     if (code !== NOT_ADMITTED) this.sources.waiting.add(pod.metadata.uid, triedAt, { needsOthers: needsOthers(pod), priority: (pod as PodLike).spec?.priority ?? 0 });
     for (const victim of preemption?.victims ?? []) await this.#preempt(pod, victim);
     const message = code === 'Waiting' ? [reason, this.sources.cure(pod)].filter(Boolean).join('; ') : `${code}: ${reason}`;
     await this.sources.show.failed(pod, 'Unschedulable', message);
     return { receiptId: transactionId, ...(code === NOT_ADMITTED ? { againMs: ANYWAY_MS } : {}) };
+  }
+
+  /** A receipt has no room for more than some 1,600 victims. */
+  async #detailsOf({ metadata: { uid } }: Pod, { details, height }: FinalisedResult): Promise<Pick<WaitingRecord, 'preemption'> & { triedAt?: number }> {
+    if (!isLeftOut(details)) return details ?? {};
+    return (await this.sources.client.getState<WaitingRecord>(stateKeys.waiting(uid), { minHeight: height })).value ?? {};
   }
 
   /** Where nothing is enforced, anybody may name this scheduler, and each question would be a transaction: whether there is a verdict is read first. */
