@@ -65,8 +65,8 @@ export interface Circumstances {
   whole?: true;
   /** As if no break-glass were there. */
   unbroken?: true;
-  /** As if the agreement of this name were in force. */
-  revived?: string;
+  /** As if the agreements of these names were in force. */
+  revived?: readonly string[];
 }
 
 function questionOf(policies: CompiledPolicySet, facts: AdmissionFacts, { node, ends, bounds, revived }: Circumstances, excepting: Excepting): { question: Question; court: LegalFinding } {

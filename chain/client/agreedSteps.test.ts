@@ -2,10 +2,15 @@
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { testStep, testValidators } from '../../receipts/testing/testValidators.js';
 import type { SetStep } from '../../receipts/types.js';
+import { Validators } from './askValidators.js';
 import type { ChainClientOptions } from './chainClient.js';
+import { silentLogger } from './clientLogger.js';
+import { EndpointPool } from './endpointPool.js';
+import { KnownSets } from './knownSets.js';
 import { FakeChain } from './testing/fakeChain.js';
 import { FakeValidator } from './testing/fakeValidator.js';
 import { FakeNetwork } from './testing/network.js';
+import { DEFAULT_TIMING } from './timing.js';
 
 const [passing, strangers] = [testValidators(4, 67, 5), testValidators(4, 67, 6)];
 let network: FakeNetwork;
@@ -35,6 +40,25 @@ it('a client knows from its start of validators who came and left, though the he
   tell();
   const client = await network.startedClient();
   await expect(client.headerAt(2)).rejects.toThrow(/block 2 is signed by the validator set/);
+});
+
+describe('a client that knows only the last of three changes, of which the first two undo each other,', () => {
+  let last: SetStep;
+  beforeEach(() => void (last = testStep(network.chain.validators, passing.set, { height: 1_000 })));
+  async function askedAfter(...lists: SetStep[][]) {
+    const sets = new KnownSets(network.chain.genesis.chainId, network.chain.validators.set);
+    sets.learn([last]);
+    tell(...lists);
+    const pool = new EndpointPool(network.validators.map(({ url }) => url), DEFAULT_TIMING);
+    await new Validators(pool, sets, DEFAULT_TIMING, silentLogger, new AbortController().signal).learnSets(pool.endpoints[0]!);
+    return sets.steps;
+  }
+  it('takes these in when several validators tell them', async () => {
+    expect(await askedAfter([...steps, last], [...steps, last], [...steps, last], [last])).toEqual([...steps, last]);
+  });
+  it('does not when one does', async () => {
+    expect(await askedAfter([...steps, last], [last], [last], [last])).toEqual([last]);
+  });
 });
 
 it('there is no list where half tell another, or do not answer', async () => {

@@ -2,6 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Gate } from '../../api/gate.js';
 import { faulty } from '../../receipts/quorum.js';
+import { vouchedSteps } from './agreedSteps.js';
 import { stepsAnswer, STEPS_PATH } from './answers.js';
 import { ChainError } from './chainError.js';
 import type { ClientLogger } from './clientLogger.js';
@@ -95,7 +96,9 @@ export class Validators {
   async learnSets(endpoint: Endpoint, signal?: AbortSignal): Promise<void> {
     const answer = await endpoint.transport.request({ path: STEPS_PATH, timeoutMs: this.timing.requestMs, signal });
     if (answer.status !== 200) throw new TransportError('BadAnswer', `status ${answer.status}: ${reasonIn(answer.body)}`);
-    this.sets.learn(stepsAnswer(answer.body, 'steps').steps);
+    const { steps } = stepsAnswer(answer.body, 'steps');
+    this.sets.learn(steps);
+    if (this.sets.missed(steps).length > 0) this.sets.fillGaps(await vouchedSteps(this, this.sets, { timeoutMs: this.timing.requestMs, graceMs: 0 }));
   }
 
   async #readWithSets<T>(endpoint: Endpoint, read: () => T, signal: AbortSignal | undefined): Promise<T> {

@@ -85,14 +85,15 @@ describe('the sets a client knows', () => {
     const [away, back, last] = [step(3, first, second), step(5, second, first), step(9, first, second)];
     const known = new KnownSets(CHAIN, first.set);
     known.learn([last]);
-    known.learn([away]);
-    expect(() => known.learn([away, step(5, second, first, third)])).toThrow(expect.objectContaining({ code: 'Unverified' }));
-    expect(known.steps).toEqual([last]);
     known.learn([away, back, last]);
+    known.fillGaps([away]);
+    expect(() => known.fillGaps([away, step(5, second, first, third)])).toThrow(expect.objectContaining({ code: 'Unverified' }));
+    expect(known.steps).toEqual([last]);
+    known.fillGaps([away, back, last]);
     expect(known.steps).toEqual([away, back, last]);
     expect([3, 4, 6, 10].map((height, i) => known.of(testHeader([first, second][i % 2]!.set, { height })))).toEqual([first.set, second.set, first.set, second.set]);
     const trusting = new KnownSets(CHAIN, first.set, [last]);
-    trusting.learn([away, back, last]);
+    trusting.fillGaps([away, back, last]);
     expect(trusting.steps).toEqual([last]);
   });
 

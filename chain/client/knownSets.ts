@@ -18,7 +18,7 @@ export class KnownSets {
   /** That led from the genesis' set to the latest. */
   readonly steps: SetStep[] = [];
   /** How many of the steps no validator has told. */
-  #trusted = 0;
+  #trusted: number;
 
   /** `changes`: trusted like the genesis. Throws as `learn` does. */
   constructor(
@@ -63,7 +63,6 @@ export class KnownSets {
 
   /** Takes the steps that lead on from what is known. Throws ChainError 'Unverified' when one of them is not certified. */
   learn(steps: readonly SetStep[]): void {
-    this.#fillGaps(steps);
     for (const step of steps) {
       if (!leadsOn(step, this.#sets.at(-1)!)) continue;
       this.#sets.push(this.#after(this.#sets.at(-1)!, step));
@@ -71,12 +70,16 @@ export class KnownSets {
     }
   }
 
-  /** Where the chain has come back to a former set, a validator can leave out the steps away from it and back. Those that are known all stay. */
-  #fillGaps(steps: readonly SetStep[]): void {
+  /** Those between the known ones. Where the chain has come back to a former set, a validator can leave out the steps away from it and back. */
+  missed(steps: readonly SetStep[]): SetStep[] {
+    const known = new Set(this.#sets.map(({ since }) => since));
+    return steps.filter(({ header: { height } }) => height >= this.trustedHeight && height < this.#sets.at(-1)!.since && !known.has(height + 1));
+  }
+
+  /** Takes those that were missed, if all known ones stay. Only of a list that f+1 give: former validators can make up steps within their term. Throws as `learn`. */
+  fillGaps(steps: readonly SetStep[]): void {
     const known = new Map(this.#sets.map((one) => [one.since, one]));
-    const missed = steps.filter(({ header: { height } }) => height >= this.trustedHeight && height < this.#sets.at(-1)!.since && !known.has(height + 1));
-    if (missed.length === 0) return;
-    const all = [...this.steps, ...missed].toSorted((a, b) => a.header.height - b.header.height);
+    const all = [...this.steps, ...this.missed(steps)].toSorted((a, b) => a.header.height - b.header.height);
     const sets = [this.#sets[0]!];
     for (const step of all) {
       if (!leadsOn(step, sets.at(-1)!)) return;

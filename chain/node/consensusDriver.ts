@@ -22,6 +22,7 @@ const REMINDER_SHARE = 1 / 8;
 /** The core with its state. */
 export interface ConsensusCore {
   readonly round: number;
+  readonly roundTimer: string | null;
   awaitedProposal(): AwaitedProposal | undefined;
   votesOf(validator: number): Signed[];
   step(event: Event<Block>): Effect<Block>[];
@@ -194,14 +195,17 @@ export class ConsensusDriver {
     }
   }
 
-  /** A vote or a transaction starts the time of round 0, and a faulty validator can show one to all but the proposer, who would wait for its interval (docs/consensus.md, 14). */
   #setTimer(id: string, afterMs: number): void {
     this.#clearTimer(id);
     this.#after(id, afterMs, () => this.dispatch({ type: 'Timer', id }));
+    if (this.core.round === 0 && this.core.roundTimer === id) this.#after(reminderOf(id), afterMs * REMINDER_SHARE, () => this.#remind());
+  }
+
+  /** A faulty validator can start the time of round 0 for whom it likes, while the proposer waits for its interval (docs/consensus.md, 14). The proposer reminds itself. */
+  #remind(): void {
     const awaited = this.core.awaitedProposal();
-    if (this.core.round > 0 || awaited?.timer !== id) return;
-    const { height } = this.chain;
-    this.#after(reminderOf(id), afterMs * REMINDER_SHARE, () => this.hooks.send(awaited.proposer, 'votes', encodePeerMessage('reminder', { height })));
+    if (awaited) this.hooks.send(awaited.proposer, 'votes', encodePeerMessage('reminder', { height: this.chain.height }));
+    else this.dispatch({ type: 'WorkAvailable' });
   }
 
   #after(id: string, ms: number, act: () => void): void {

@@ -33,6 +33,9 @@ export function createCore({ genesis, keys }: Pick<NodeConfig, 'genesis' | 'keys
     get round() {
       return state.round;
     },
+    get roundTimer() {
+      return state.roundTimer;
+    },
     awaitedProposal: () => awaitedProposal(state),
     votesOf: (validator) => votesOf(state, validator),
     step: (event) => {

@@ -148,11 +148,20 @@ describe('of a pod that names two agreements, of which the first has ended', () 
     ['the second is enough', { agreements: [first('terminate'), second] }, 'EU', 'none', undefined],
     ['the first decides if a policy needs it', { agreements: [first('terminate'), second], policies: gdpr }, 'EU', 'stop', 'first'],
     ['and not if a policy refuses it with or without', { agreements: [first('terminate'), second], policies: demanding('false') }, 'EU', 'report', 'demand'],
+    ['it is cut off when the first is deleted', { agreements: [second], policies: gdpr }, 'EU', 'cut', 'first'],
+    ['but not for a policy that asks nothing of agreements', { agreements: [second], policies: demanding('false') }, 'EU', 'report', 'demand'],
     ['it is moved to where the second covers it', { agreements: [first(), second] }, 'US', 'migrate', 'first'],
     ['unless the first suspends it', { agreements: [first('suspend'), second] }, 'US', 'cut', 'first'],
     ['the rules of a second that has not begun do not count', { agreements: [first('notify'), later] }, 'EU', 'report', 'first'],
   ])('%s', (_, set, region, remedy, name) => {
     const judgement = judge(aPolicySet({ protocol: 2, rules: [aTrafficRule('open')], ...set }), { facts: facts({ data: { agreements: ['first', 'second'] } }), region, time: NOON });
     expect([judgement.remedy, judgement.because?.name]).toEqual([remedy, name]);
+  });
+
+  it.each([['both', '&&'], ['either', '||']])('the graver of two that have ended decides where a policy needs %s', (_, operator) => {
+    const agreements = [first('notify'), second, ruled(anAgreement('third', {}, 'Expired'), 'terminate')];
+    const policies = demanding(`agreements.exists(a, a.name == "first") ${operator} agreements.exists(a, a.name == "third")`);
+    const running = { facts: facts({ data: { agreements: ['first', 'second', 'third'] } }), region: 'EU', time: NOON };
+    expect(judge(aPolicySet({ protocol: 2, agreements, policies }), running)).toMatchObject({ remedy: 'stop', because: { name: 'third' } });
   });
 });

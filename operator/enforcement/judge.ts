@@ -85,15 +85,27 @@ function isMovable(set: PolicySet, facts: AdmissionFacts): boolean {
   return isAllowed(facts) && (facts.pod!.pinnedRegions ?? PLACES).some((region) => isAllowed(pinnedTo(region, facts)));
 }
 
-/**
- * Those that say what becomes of the pod. An agreement that has ended does although another covers the data, if a policy needs the first;
- * and a successor that is yet to begin does not. `refusingWith`: how many would refuse if that agreement were in force.
- */
-function deciding({ agreements }: PolicySet, violations: readonly Violation[], time: number, refusingWith: (agreement: string) => number): Violation[] {
+/** How many violations would refuse the pod if these agreements were in force. */
+type RefusingWith = (agreements: readonly string[]) => number;
+
+/** Of ended agreements beside one that covers the data, those that a policy needs: alone, or together with the others. */
+function neededOf(ended: readonly string[], refusing: number, refusingWith: RefusingWith): string[] {
+  const withAll = ended.length === 0 ? refusing : refusingWith(ended);
+  if (withAll >= refusing) return [];
+  return ended.filter((name) => refusingWith([name]) < refusing || refusingWith(ended.filter((other) => other !== name)) > withAll);
+}
+
+const asksOfAgreements = ({ policies }: PolicySet, { kind, name, rule }: Violation): boolean =>
+  kind === 'BisoPolicy' && /(?<![.\w])agreements\b/.test(policies.find((one) => one.name === name)?.spec.rules.find((one) => one.name === rule)?.requirement.expression ?? '');
+
+/** Those that say what becomes of the pod: also an ended agreement that a policy needs, or may have needed before it was deleted; not a successor that is yet to begin. */
+function deciding(set: PolicySet, violations: readonly Violation[], time: number, refusingWith: RefusingWith): Violation[] {
   const refusing = violations.filter(isRefusing);
-  const isEarly = (one: Violation) => isNotInForce(one) && agreements.some((agreement) => agreement.name === one.name && isToBegin(agreement, time));
+  const isEarly = (one: Violation) => isNotInForce(one) && set.agreements.some((agreement) => agreement.name === one.name && isToBegin(agreement, time));
   const ended = violations.filter((one) => isNotInForce(one) && !isEarly(one));
-  const needed = ended.filter((one) => !isRefusing(one) && refusingWith(one.name) < refusing.length);
+  const warned = ended.filter((one) => !isRefusing(one));
+  const names = neededOf(warned.map(({ name }) => name), refusing.length, refusingWith);
+  const needed = warned.filter(({ name, rule }) => (rule === 'exists' ? refusing.some((one) => asksOfAgreements(set, one)) : names.includes(name)));
   return [...refusing.filter((one) => ended.length === 0 || !isEarly(one)), ...needed.map((one): Violation => ({ ...one, action: 'reject_workload' }))];
 }
 

@@ -71,13 +71,13 @@ function regionsOf(covering: readonly Agreement[]): string[] | null {
 }
 
 /** Agreements that the data names, in force and not. */
-function named({ agreements }: CompiledPolicySet, names: readonly string[], time: number, revived: string | undefined): { valid: Agreement[]; others: Violation[] } {
+function named({ agreements }: CompiledPolicySet, names: readonly string[], time: number, revived: readonly string[]): { valid: Agreement[]; others: Violation[] } {
   const valid: Agreement[] = [];
   const others: Violation[] = [];
   for (const name of names) {
     const agreement = agreements.get(name);
     if (!agreement) others.push(agreementViolation(name, 'exists', `agreement ${name} is not on the ledger`, `deploy Agreement ${name}, signed by all its parties, or name another`));
-    else if (!inForce(agreement, time) && name !== revived) others.push(notInForce(agreement, time));
+    else if (!inForce(agreement, time) && !revived.includes(name)) others.push(notInForce(agreement, time));
     else valid.push(agreement);
   }
   return { valid, others };
@@ -93,8 +93,8 @@ function missing(facts: AdmissionFacts, { agreements }: DataFacts): Violation[] 
   return required(`cluster ${cluster} admits data only under an agreement of its party, and namespace ${namespace.name} does not say whose data it holds`, `label the namespace ${LABELS.party}: NAME, a party of the agreement`);
 }
 
-/** `revived`: one that is taken to be in force. */
-export function checkAgreements(policies: CompiledPolicySet, facts: AdmissionFacts, data: DataFacts, agreementRequired: boolean, revived?: string): LegalFinding {
+/** `revived`: those that are taken to be in force. */
+export function checkAgreements(policies: CompiledPolicySet, facts: AdmissionFacts, data: DataFacts, agreementRequired: boolean, revived: readonly string[] = []): LegalFinding {
   const { valid, others } = named(policies, data.agreements, facts.time, revived);
   const places = [data.sourceRegion, ...(facts.pod?.pinnedRegions ?? [])];
   const gaps = valid.map((agreement) => uncovered(agreement, facts, data, places));
