@@ -69,6 +69,11 @@ it('lets the API server call the webhooks by pods of its own, as on AKS and GKE,
   expect(policy).toMatchObject({ spec: { ingress: [{ from: [{ ipBlock: { cidr: '192.0.2.0/28' } }, ...agents] }] } });
 });
 
+it.each([[4, 0, 1], [4, 1, 0], [4, 2, 0], [7, 1, 1]])('with %d validators and %d lost members, lets %d be drained', async (replicas, lost, drained) => {
+  const { stdout } = await template(chart, '-s', 'templates/validators.yaml', '--set', `validators.replicas=${replicas},validators.lost=${lost}`);
+  expect(stdout).toContain(`maxUnavailable: ${drained}\n`);
+});
+
 it('lets nodes be drained of pods that are not ready, however many others are missing', async () => {
   const { stdout } = await template(chart);
   expect(stdout.match(/unhealthyPodEvictionPolicy: AlwaysAllow/g)).toHaveLength(stdout.match(/kind: PodDisruptionBudget/g)!.length);

@@ -46,6 +46,9 @@ validators:
   # apiPort: of their HTTP API, if the programs here may ask it, too. They must where fewer than f+1 validators are here, as with one of each party.
   # - { name: partner-0, host: validator.partner.example, peerPort: 21300, apiPort: 21001, keys: { ed25519PublicKey: …, blsPublicKey: …, blsProofOfPossession: … } }
   external: []
+  # Members of the set besides all these: whose keys are lost, and whom no vote has removed yet (docs/operations/lost-keys.md). They raise the quorum,
+  # so fewer pods may be drained.
+  lost: 0
   # Blocks from one snapshot of the state to the next, which who is far behind takes instead of every block; 0 for none.
   snapshotEvery: 2000
   # A validator further behind than so many blocks takes a snapshot of the others, unless it has more than so many and keeps all; 0 executes every block.

@@ -1,5 +1,6 @@
 {{- $name := include "mainnet.name" . }}
-{{- $members := add (int .Values.validators.replicas) (len .Values.validators.external) }}
+{{- $living := add (int .Values.validators.replicas) (len .Values.validators.external) }}
+{{- $members := add $living (int .Values.validators.lost) }}
 {{- /* Two thirds, or chain.finalityThreshold percent where that is more; rounded up. */ -}}
 {{- $quorum := max (div (add (mul 2 $members) 2) 3) (div (add (mul $members (int .Values.chain.finalityThreshold)) 99) 100) }}
 {{- $component := dict "root" . "component" "validator" }}
@@ -89,7 +90,7 @@ metadata:
   namespace: {{ .Release.Namespace }}
   labels: {{- include "mainnet.labels" . | nindent 4 }}
 spec:
-  maxUnavailable: {{ sub $members $quorum }}
+  maxUnavailable: {{ max 0 (sub $living $quorum) }}
   # Nobody loses by it, and by default it would hold up the drain of its node when others are missing, too.
   unhealthyPodEvictionPolicy: AlwaysAllow
   selector:
