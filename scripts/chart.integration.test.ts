@@ -126,6 +126,10 @@ it.each([
   expect((await template(chart, '--set', given)).stderr).toContain(message);
 });
 
+it('keeps the log of a genesis Job that refuses the values', async () => {
+  expect((await template(chart, '-s', 'templates/genesis.yaml')).stdout).toMatch(/action: FailJob.*restartPolicy: Never/s);
+});
+
 it('takes one port for programs that share no pod', async () => {
   expect(await template(chart, '--set', 'ports.webhookMetrics=21101,ports.operatorMetrics=21101')).toMatchObject({ code: 0 });
 });

@@ -13,4 +13,4 @@ metadata:
   annotations: { argocd.argoproj.io/sync-options: 'Force=true,Replace=true' }
 spec:
   {{- $args := list "cluster" "genesis" "--settings=/settings/settings.json" (printf "--config-map=%s/%s-genesis" .Release.Namespace $name) (printf "--timeout=%d" (int .Values.genesis.timeoutSeconds)) }}
-  {{- include "mainnet.job" (dict "root" . "component" "genesis" "args" $args "settings" true) | nindent 2 }}
+  {{- include "mainnet.job" (dict "root" . "component" "genesis" "args" $args "settings" true "once" true) | nindent 2 }}

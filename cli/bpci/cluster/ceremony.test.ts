@@ -105,6 +105,21 @@ describe('the genesis', () => {
     expect(published).toEqual([]);
     close();
   });
+
+  it('of kept volumes is published again only under the values that it began with', async () => {
+    const kept = assembleGenesis(settings, identities, generateEd25519());
+    const { port, close } = await answering(() => kept);
+    const here = { ...settings, ports: { ...settings.ports, api: port }, validators: [{ name: 'v-0', host: '127.0.0.1' }] };
+    const published: unknown[] = [];
+    const api = { get: () => Promise.resolve({ metadata: { resourceVersion: '1' } }), patch: (...patch: unknown[]) => Promise.resolve(published.push(patch)) } as unknown as KubeApi;
+    const install = (change: object) => conduct({ settings: { ...here, ...change }, api, place: { namespace: 'enc', name: 'genesis' }, print: () => undefined, timeoutMs: 1 });
+    await expect(install({ agreementHash: '' })).rejects.toThrow(`chain.agreementHash is '', but the chain on the kept volumes began with '${settings.agreementHash}'`);
+    await expect(install({ blockTimeMs: 500, finalityThreshold: 80 })).rejects.toThrow(/blockTimeMs is '500', .* '2000'; chain.finalityThreshold is '80', .* '67'.*or begin a new chain/);
+    expect(published).toEqual([]);
+    await install({});
+    expect(published).toHaveLength(1);
+    close();
+  });
 });
 
 describe('a member', () => {

@@ -24,7 +24,7 @@ export interface ConductOptions {
   timeoutMs: number;
 }
 
-/** Rejects with CliError naming who did not come. */
+/** Rejects with CliError naming who did not come, or the values that the chain on kept volumes does not have. */
 export async function conduct({ settings, api, place, print, timeoutMs }: ConductOptions): Promise<void> {
   const published = await publishedGenesis(api, place, settings.chainId);
   if (published) return print(`the genesis ${genesisHash(published)} of chain ${settings.chainId} is published already`);
@@ -33,6 +33,7 @@ export async function conduct({ settings, api, place, print, timeoutMs }: Conduc
   let said = '';
   for (;;) {
     const existing = await existingGenesis(settings);
+    if (existing) checkValues(existing, settings);
     const missing = existing ? [] : await collect(settings, identities, print);
     if (missing.length === 0) {
       const genesis = existing ?? assembleGenesis(settings, identities, generateEd25519());
@@ -73,6 +74,15 @@ async function existingGenesis(settings: ClusterSettings): Promise<Genesis | und
   }
   if (found.size > 1) throw new CliError(`the validators hold ${found.size} different genesis documents of chain ${chainId}; remove the volumes of those that are not of this chain`, 1);
   return [...found.values()][0];
+}
+
+/** An upgrade is checked by the chart, against what is published; an installation has nothing published to be checked against. */
+function checkValues({ agreementHash, consensus, validatorSet }: Genesis, settings: ClusterSettings): void {
+  const fixed = { agreementHash, blockTimeMs: consensus.blockTimeMs, finalityThreshold: validatorSet.quorumPercent };
+  const others = (Object.keys(fixed) as (keyof typeof fixed)[]).filter((field) => settings[field] !== fixed[field]);
+  if (others.length === 0) return;
+  const told = others.map((field) => `chain.${field} is '${settings[field]}', but the chain on the kept volumes began with '${fixed[field]}'`);
+  throw new CliError(`${told.join('; ')}, which cannot be changed: upgrade with what it began with, or begin a new chain (docs/operations/README.md#uninstall)`, 2);
 }
 
 async function ask(url: string): Promise<unknown> {
