@@ -90,6 +90,10 @@ it('lets metrics be read from the namespaces with the labels that are given, and
   expect(stdout.match(/matchLabels:\n +team: observability\n +ports:/g)).toHaveLength(2);
 });
 
+it('tells the Job of an uninstallation its own name, by which it sees who made it', async () => {
+  expect((await template(chart, '-s', 'templates/leave.yaml')).stdout).toMatch(/ name: mainnet-leave\n.*--job=enc-system\/mainnet-leave\n/s);
+});
+
 it('is refused without the files that it links to, as Flux packs it', async () => {
   const folder = mkdtempSync(path.join(os.tmpdir(), 'enc-chart-'));
   try {

@@ -375,7 +375,7 @@ roleRef: { apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: {{ $nam
 subjects:
   - { kind: ServiceAccount, name: {{ $name }}-leave, namespace: {{ $ns }} }
 ---
-# Jobs of the genesis ceremony that earlier revisions left.
+# Jobs of the genesis ceremony that earlier revisions left, and its own, to see who made it.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:

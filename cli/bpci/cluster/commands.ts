@@ -85,8 +85,9 @@ export function addClusterCommands(program: Command, print: (line: string) => vo
   command('leave', 'before an uninstallation: remove the webhook configurations, and finalizers that nobody will serve')
     .option('--binding <name>', 'ClusterRoleBinding of the operator or the webhooks, taken away first; repeat', (name: string, all: string[] = []) => [...all, name])
     .option('--release <namespace/name>', 'Helm release whose genesis Jobs are removed, also those of earlier revisions', place)
-    .action(async (flags: { kubeconfig?: string; binding?: string[]; release?: Place }) => {
+    .option('--job <namespace/name>', 'the Job that runs this: nothing is done if kubectl made it, as of a rendered chart', place)
+    .action(async (flags: { kubeconfig?: string; binding?: string[]; release?: Place; job?: Place }) => {
       const api = kubeApiFor(flags.kubeconfig);
-      await untilAnswered(() => leave(api, { bindings: flags.binding, release: flags.release }, print), print).finally(() => api.close());
+      await untilAnswered(() => leave(api, { bindings: flags.binding, release: flags.release, job: flags.job }, print), print).finally(() => api.close());
     });
 }

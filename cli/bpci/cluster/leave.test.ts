@@ -31,3 +31,23 @@ it('takes away what would block others, once those who would make it again may n
   ]);
   expect(said).toEqual(['admission goes on without the webhooks', '1 NetworkPolicies of traffic rules are gone', '1 workloads can be deleted without the operator']);
 });
+
+const made = (manager: string) => ({ manager, fieldsV1: { 'f:spec': { 'f:template': {} } } });
+it.each<[string, object[] | undefined, boolean]>([
+  ['kubectl apply made', [made('kubectl-client-side-apply')], false],
+  ['kubectl apply --server-side made', [made('kubectl')], false],
+  ['a Kustomization of Flux made', [made('kustomize-controller')], false],
+  ['is gone', undefined, false],
+  ['Helm made, and somebody labelled', [made('helm'), { manager: 'kubectl-label', fieldsV1: { 'f:metadata': {} } }], true],
+  ['a HelmRelease of Flux made', [made('helm-controller')], true],
+  ['Argo CD made', [made('argocd-controller')], true],
+])('knows whether a Job that %s is an uninstallation', async (_, managedFields, removes) => {
+  let removed = false;
+  const api = {
+    get: (_path: string, { fieldSelector }: { fieldSelector?: string } = {}) => Promise.resolve({ items: managedFields && fieldSelector === 'metadata.name=mainnet-leave' ? [{ metadata: { managedFields } }] : [] }),
+    delete: () => Promise.resolve((removed = true)),
+  } as unknown as KubeApi;
+  const said: string[] = [];
+  await leave(api, { bindings: ['mainnet-operator'], job: { namespace: 'enc-system', name: 'mainnet-leave' } }, (line) => said.push(line));
+  expect([removed, said.join().includes('--no-hooks')]).toEqual([removes, !removes]);
+});
