@@ -115,6 +115,11 @@ it('keeps the volumes of every program, also of replicas that are scaled away', 
   expect(stdout.match(/whenDeleted: Retain, whenScaled: Retain/g)).toHaveLength(stdout.match(/volumeClaimTemplates:/g)!.length);
 });
 
+it('lets the rollout find and reach the validators', async () => {
+  expect((await template(chart, '-s', 'templates/rollout.yaml')).stdout).toMatch(/--settings=\/settings\/settings.json.*name: mainnet-settings/s);
+  expect((await template(chart, '-s', 'templates/network-policies.yaml')).stdout).toMatch(/operator: In, values: \[.*\brollout\b/);
+});
+
 it('says what --reuse-values leaves out', async () => {
   expect((await template(chart, '--set', 'resolver=null')).stderr).toContain('--reset-then-reuse-values');
 });

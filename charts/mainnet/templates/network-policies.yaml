@@ -176,7 +176,7 @@ spec:
       app.kubernetes.io/name: mainnet
       app.kubernetes.io/instance: {{ .Release.Name }}
     matchExpressions:
-      - { key: app.kubernetes.io/component, operator: In, values: [validator, operator, webhooks, node-agent, relay, resolver, test] }
+      - { key: app.kubernetes.io/component, operator: In, values: [validator, operator, webhooks, node-agent, relay, resolver, rollout, test] }
   policyTypes: [Egress]
   egress:
     - to:

@@ -1,7 +1,7 @@
 {{- $name := include "mainnet.name" . }}
 {{- $validators := printf "%s-validator" $name }}
 {{- $hook := dict "helm.sh/hook" "post-upgrade,post-rollback" "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded" }}
-# After an upgrade: validators are replaced one at a time, each when all others are ready. Its rights are no hooks: Helm would take them away when its timeout ends.
+# After an upgrade: validators are replaced one at a time, each when all others are ready and a quorum stays. Its rights are no hooks: Helm would take them away when its timeout ends.
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -52,4 +52,4 @@ metadata:
     app.kubernetes.io/component: rollout
   annotations: {{- toYaml $hook | nindent 4 }}
 spec:
-  {{- include "mainnet.job" (dict "root" . "component" "rollout" "once" true "args" (list "cluster" "rollout" (printf "--stateful-set=%s/%s" .Release.Namespace $validators))) | nindent 2 }}
+  {{- include "mainnet.job" (dict "root" . "component" "rollout" "once" true "settings" true "args" (list "cluster" "rollout" "--settings=/settings/settings.json" (printf "--stateful-set=%s/%s" .Release.Namespace $validators))) | nindent 2 }}

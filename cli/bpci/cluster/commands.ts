@@ -8,6 +8,7 @@ import { openHome, type MemberKind } from './home.js';
 import { join, takeGenesis } from './join.js';
 import { leave } from './leave.js';
 import { publishedGenesis, type Place } from './publication.js';
+import { standingsIn } from './quorumGuard.js';
 import { rollOut } from './rollout.js';
 import { readSettings } from './settings.js';
 import { untilAnswered } from './untilAnswered.js';
@@ -75,12 +76,14 @@ export function addClusterCommands(program: Command, print: (line: string) => vo
       api.close();
     }
   });
-  command('rollout', "after an upgrade: replace the validators one at a time, each when all others are ready")
+  command('rollout', "after an upgrade: replace the validators one at a time, each when all others are ready and a quorum stays")
+    .requiredOption('--settings <file>', 'settings.json of the chart')
     .requiredOption('--stateful-set <namespace/name>', 'whose pods; its update strategy is OnDelete', place)
     .option('--timeout <seconds>', 'how long to wait for the next to be ready', seconds, 900_000)
-    .action(async ({ statefulSet, timeout, kubeconfig }: { statefulSet: Place; timeout: number; kubeconfig?: string }) => {
+    .action(async ({ settings, statefulSet, timeout, kubeconfig }: { settings: string; statefulSet: Place; timeout: number; kubeconfig?: string }) => {
+      const standingOf = standingsIn(readSettings(settings));
       const api = kubeApiFor(kubeconfig);
-      await rollOut(api, statefulSet, { timeoutMs: timeout, print }).finally(() => api.close());
+      await rollOut(api, statefulSet, { standingOf, timeoutMs: timeout, print }).finally(() => api.close());
     });
   command('leave', 'before an uninstallation: remove the webhook configurations, and finalizers that nobody will serve')
     .option('--binding <name>', 'ClusterRoleBinding of the operator or the webhooks, taken away first; repeat', (name: string, all: string[] = []) => [...all, name])

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { KubeApi } from '../../../kube/kubeApi.js';
 import { KubeError } from '../../../kube/kubeError.js';
 import type { Pod } from '../../../kube/kubeObject.js';
+import type { Standing } from './quorumGuard.js';
 import { nextStep, rollOut, type StatefulSet } from './rollout.js';
 
 type Kind = 'old' | 'new';
@@ -18,6 +19,9 @@ const set = (availableReplicas = 4, { observed = 2, replicas = 4 } = {}): Statef
 const four = (change: Record<number, Pod> = {}): Pod[] => [0, 1, 2, 3].map((ordinal) => change[ordinal] ?? pod(ordinal, 'old'));
 const replaces = (name: string) => ({ replace: expect.objectContaining({ metadata: expect.objectContaining({ name }) as object }) as object });
 const unready = { ready: false };
+/** Of a member of five, of which the first `connected` are there. */
+const ofFive = (connected: number, halted: Standing['halted'] = null) => (): Promise<Standing> =>
+  Promise.resolve({ height: 9, index: 0, quorum: 4, halted, validators: [0, 1, 2, 3, 4].map((index) => ({ index, address: `v-${index}`, connected: index < connected, lastHeight: 9 })) });
 
 describe('the next step of a rollout', () => {
   it.each<[string, StatefulSet, Pod[], object | 'done']>([
@@ -56,7 +60,7 @@ describe('a rollout', () => {
     return api as unknown as KubeApi;
   };
   const said: string[] = [];
-  const options = { timeoutMs: 1, print: (line: string) => void said.push(line) };
+  const options = { standingOf: ofFive(5), timeoutMs: 1, print: (line: string) => void said.push(line) };
 
   it('replaces what is old and ends', async () => {
     await rollOut(cluster(true), { namespace: 'enc', name: 'v' }, options);
@@ -67,6 +71,25 @@ describe('a rollout', () => {
     const api = cluster(false);
     const lost = { ...api, delete: (path: string, body: unknown) => api.delete(path, body).then(() => Promise.reject(new KubeError('Unreachable', 0, 'no answer'))) };
     await expect(rollOut(lost, { namespace: 'enc', name: 'v' }, { ...options, timeoutMs: 500 })).rejects.toThrow(/waits for v-0 to be ready/);
+  });
+
+  it('leaves a pod alone that the quorum needs', async () => {
+    const api = { ...cluster(true), delete: () => expect.unreachable() };
+    await expect(rollOut(api, { namespace: 'enc', name: 'v' }, { ...options, standingOf: ofFive(4) })).rejects.toMatchObject({ exitCode: 2, message: expect.stringMatching(/a quorum without v-0: .*missing: v-4/) as string });
+  });
+
+  it('replaces the pods of a halted chain, but is no success while it stays so', async () => {
+    const lines: string[] = [];
+    const rollout = rollOut(cluster(true), { namespace: 'enc', name: 'v' }, { ...options, standingOf: ofFive(3, { since: 0, missing: [] }), print: (line) => void lines.push(line) });
+    await expect(rollout).rejects.toThrow(/the halted chain: 4 of 5 validators are needed, missing: v-3, v-4\. .*validators\.replicas/);
+    expect(lines).toEqual(['v-0 is replaced']);
+  });
+
+  it('replaces a pod that is not ready without asking it', async () => {
+    let only = pod(0, 'old', unready);
+    const api = { get: (path: string) => Promise.resolve(path.includes('statefulsets') ? set(0, { replicas: 1 }) : { items: [only] }), delete: () => Promise.resolve(void (only = pod(0, 'new'))) };
+    const standingOf = () => (only.metadata.uid === '0-new' ? ofFive(5)() : Promise.resolve(undefined));
+    await expect(rollOut(api as unknown as KubeApi, { namespace: 'enc', name: 'v' }, { ...options, standingOf })).resolves.toBeUndefined();
   });
 
   it('says what it waited for in vain', async () => {

@@ -6,6 +6,7 @@ import { isDeclined, isKubeError } from '../../../kube/kubeError.js';
 import { isReady, RESOURCES, type KubeList, type KubeObject, type Pod } from '../../../kube/kubeObject.js';
 import { CliError } from '../cliError.js';
 import type { Place } from './publication.js';
+import { beforeEnding, beforeReplacing, type StandingOf } from './quorumGuard.js';
 import { untilAnswered } from './untilAnswered.js';
 
 const LOOK_EVERY_MS = 1_000;
@@ -38,14 +39,28 @@ export function nextStep({ metadata, spec, status }: StatefulSet, pods: readonly
   return isReady(next) && (status.availableReplicas ?? 0) < spec.replicas ? { waitFor: 'all to stay ready for a while' } : { replace: next };
 }
 
+/** The step, unless the validators say something against it. */
+async function guarded(step: RolloutStep, pods: readonly Pod[], standingOf: StandingOf): Promise<RolloutStep> {
+  let waitFor: string | undefined;
+  if (step === 'done') waitFor = beforeEnding(await Promise.all(pods.map(({ metadata }) => standingOf(metadata.name))));
+  else if ('replace' in step && isReady(step.replace)) waitFor = beforeReplacing(step.replace.metadata.name, await standingOf(step.replace.metadata.name));
+  return waitFor === undefined ? step : { waitFor };
+}
+
 /** False for what the next look at the pods puts right; anything else is thrown. */
 function passing(error: unknown): false {
   if (isDeclined(error) && !isKubeError(error, 'NotFound', 'Conflict')) throw error;
   return false;
 }
 
-/** Resolves when every pod is of the newest template; can be repeated. Rejects with CliError when the next may not be replaced for `timeoutMs`: with exit code 2, for a Job that was started again would not know whom it waited for. */
-export async function rollOut(api: KubeApi, { namespace, name }: Place, { timeoutMs, print }: { timeoutMs: number; print: (line: string) => void }): Promise<void> {
+interface RolloutOptions {
+  standingOf: StandingOf;
+  timeoutMs: number;
+  print: (line: string) => void;
+}
+
+/** Resolves when every pod is of the newest template and the chain is not halted; can be repeated. Rejects with CliError when it gets no further for `timeoutMs`: with exit code 2, for a Job that was started again would not know whom it waited for. */
+export async function rollOut(api: KubeApi, { namespace, name }: Place, { standingOf, timeoutMs, print }: RolloutOptions): Promise<void> {
   let deadline = Date.now() + timeoutMs;
   let last: string | undefined;
   let said = '';
@@ -53,7 +68,7 @@ export async function rollOut(api: KubeApi, { namespace, name }: Place, { timeou
     const set = await untilAnswered(() => api.get<StatefulSet>(`/apis/apps/v1/namespaces/${namespace}/statefulsets/${name}`), print);
     const labelSelector = Object.entries(set.spec.selector.matchLabels).map(([key, value]) => `${key}=${value}`).join();
     const { items } = await untilAnswered(() => api.get<KubeList<Pod>>(`/api/v1/namespaces/${namespace}/pods`, { labelSelector }), print);
-    const step = nextStep(set, items, last);
+    const step = await guarded(nextStep(set, items, last), items, standingOf);
     if (step === 'done') return print(`every pod of ${name} is up to date`);
     if ('replace' in step) {
       const { name: pod, uid } = step.replace.metadata;

@@ -1,0 +1,47 @@
+// What the validators' own status says against a step of a rollout. Pods do not show it: a member may have none, and those of a halted chain are ready.
+import type { NodeStatus } from '../../../chain/node/api/context.js';
+import { quorum } from '../../../receipts/quorum.js';
+import { askStatus } from '../validatorApi.js';
+import { endpointsOf } from './check.js';
+import type { ClusterSettings } from './settings.js';
+
+export type Standing = Pick<NodeStatus, 'height' | 'index' | 'validators' | 'halted'> & { quorum: number };
+/** Undefined when the validator in that pod does not answer. */
+export type StandingOf = (pod: string) => Promise<Standing | undefined>;
+
+const BRING_BACK = 'Bring back who is missing; if validators.replicas was lowered, as by a rollback, raise it again (docs/operations/README.md#roll-back)';
+
+export const standingsIn = (settings: ClusterSettings): StandingOf => async (pod) => {
+  const endpoint = endpointsOf(settings).find(({ name }) => name === pod);
+  const status = endpoint && (await askStatus(endpoint.url).catch(() => undefined));
+  // Version 0.1.0 does not say its quorum.
+  return status && { ...status, quorum: status.quorum ?? quorum(status.validators.length, settings.finalityThreshold) };
+};
+
+const spare = ({ validators, quorum: needed }: Standing) => validators.filter(({ connected }) => connected).length - needed;
+
+function whoIsMissing({ validators, quorum: needed }: Standing): string {
+  const missing = validators.filter(({ connected }) => !connected).map(({ address }) => address);
+  return `${needed} of ${validators.length} validators are needed, missing: ${missing.join(', ')}`;
+}
+
+/** What to wait for before this ready pod is replaced, by what it says itself; undefined for nothing. */
+export function beforeReplacing(pod: string, standing: Standing | undefined): string | undefined {
+  if (!standing) return `${pod} to tell the Job its status, or to be deleted by hand`;
+  const toleratesNone = standing.validators.length === standing.quorum;
+  // A chain that is halted loses nothing, and the new template may be its cure.
+  if (standing.halted || standing.index === null || toleratesNone || spare(standing) > 0) return undefined;
+  return `a quorum without ${pod}: ${whoIsMissing(standing)}. ${BRING_BACK}. Or delete the pod yourself, and the chain halts until it is back`;
+}
+
+/** What to wait for before a rollout is a success; undefined for nothing. Those with the latest block are believed: one that is behind may only be cut off. */
+export function beforeEnding(standings: readonly (Standing | undefined)[]): string | undefined {
+  const answers = standings.filter((standing) => standing !== undefined);
+  if (answers.length === 0) return 'a validator to tell the Job its status';
+  const latest = Math.max(...answers.map(({ height }) => height));
+  // A chain that has yet to begin may wait long for other parties.
+  if (latest === 0) return undefined;
+  const halted = answers.find((standing) => standing.height === latest && (standing.halted !== null || spare(standing) < 0));
+  if (!halted) return undefined;
+  return spare(halted) < 0 ? `the halted chain: ${whoIsMissing(halted)}. ${BRING_BACK}` : 'the halted chain, of which a quorum is connected (docs/operations/runbooks/chain-halted.md)';
+}
