@@ -2,7 +2,7 @@
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { testStep, testValidators } from '../../receipts/testing/testValidators.js';
 import type { SetStep } from '../../receipts/types.js';
-import { Validators } from './askValidators.js';
+import { BehindError, Validators } from './askValidators.js';
 import type { ChainClientOptions } from './chainClient.js';
 import { silentLogger } from './clientLogger.js';
 import { EndpointPool } from './endpointPool.js';
@@ -55,6 +55,10 @@ describe('a client that knows only the last of three changes, of which the first
   }
   it('takes these in when several validators tell them', async () => {
     expect(await askedAfter([...steps, last], [...steps, last], [...steps, last], [last])).toEqual([...steps, last]);
+  });
+  it('blames nobody while too few answer', async () => {
+    await Promise.all(network.validators.slice(1).map((validator) => validator.stop()));
+    await expect(askedAfter([...steps, last])).rejects.toThrow(BehindError);
   });
   it('does not when one does', async () => {
     expect(await askedAfter([...steps, last], [last], [last], [last])).toEqual([last]);

@@ -98,7 +98,12 @@ export class Validators {
     if (answer.status !== 200) throw new TransportError('BadAnswer', `status ${answer.status}: ${reasonIn(answer.body)}`);
     const { steps } = stepsAnswer(answer.body, 'steps');
     this.sets.learn(steps);
-    if (this.sets.missed(steps).length > 0) this.sets.fillGaps(await vouchedSteps(this, this.sets, { timeoutMs: this.timing.requestMs, graceMs: 0 }));
+    if (this.sets.missed(steps).length === 0) return;
+    // It is not this one's fault if too few others answer.
+    const vouched = await vouchedSteps(this, this.sets, { timeoutMs: this.timing.requestMs, graceMs: 0 }).catch((cause: unknown) => {
+      throw new BehindError('it tells of earlier changes of the validator set, which too few others confirm so far', { cause });
+    });
+    this.sets.fillGaps(vouched);
   }
 
   async #readWithSets<T>(endpoint: Endpoint, read: () => T, signal: AbortSignal | undefined): Promise<T> {
@@ -108,7 +113,7 @@ export class Validators {
       if (!(error instanceof UnknownSetError)) throw error;
       // What it cannot prove by steps is not believed, whatever kept it from it.
       await this.learnSets(endpoint, signal).catch((cause: unknown) => {
-        throw signal?.aborted ? cause : error;
+        throw signal?.aborted || cause instanceof BehindError ? cause : error;
       });
       return read();
     }

@@ -81,6 +81,16 @@ describe('the proposer of round 0', () => {
     expect(types()).toEqual(['Message', 'WorkAvailable']);
   });
 
+  it('keeps a reminder until it has the block that it lacked', async () => {
+    const { driver, chain, types } = await withFakeTime(() => []);
+    driver.reminded(1);
+    vi.advanceTimersByTime(baseTimeoutMs / 2);
+    expect(types()).toEqual([]);
+    vi.spyOn(chain, 'height', 'get').mockReturnValue(1);
+    vi.advanceTimersByTime(baseTimeoutMs / 2);
+    expect(types()).toEqual(['WorkAvailable']);
+  });
+
   it('proposes after a pause when it is reminded, however often, and only for its height', async () => {
     const { driver, types } = await withFakeTime(() => []);
     driver.start();

@@ -113,6 +113,8 @@ export class ConsensusDriver {
     if (this.#stopped || this.#timers.has(id) || height < this.chain.height || height > this.chain.height + 1) return;
     this.#after(id, this.chain.genesis.consensus.baseTimeoutMs * REMINDER_SHARE, () => {
       if (height === this.chain.height) this.dispatch({ type: 'WorkAvailable' });
+      // The last proposer may have kept its block from this one, which is fetching it.
+      else this.reminded(height);
     });
   }
 

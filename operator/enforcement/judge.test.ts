@@ -158,6 +158,15 @@ describe('of a pod that names two agreements, of which the first has ended', () 
     expect([judgement.remedy, judgement.because?.name]).toEqual([remedy, name]);
   });
 
+  it.each<[string, PolicySet['agreements'], string]>([
+    ['one that was never deployed does not overrule the first', [first('notify'), second], 'report'],
+    ['another that has ended, and that a policy would object to, does not hide it', [first('terminate'), second, anAgreement('third', { regions: ['APAC'] }, 'Expired')], 'stop'],
+  ])('%s', (_, agreements, remedy) => {
+    const policies = [...gdpr, aPolicy('not-apac', { rules: [aRule({ requirement: { expression: 'agreements.all(a, !("APAC" in a.regions))' } })] })];
+    const running = { facts: facts({ data: { agreements: ['first', 'second', 'third'] } }), region: 'EU', time: NOON };
+    expect(judge(aPolicySet({ protocol: 2, agreements, policies }), running).remedy).toBe(remedy);
+  });
+
   it.each([['both', '&&'], ['either', '||']])('the graver of two that have ended decides where a policy needs %s', (_, operator) => {
     const agreements = [first('notify'), second, ruled(anAgreement('third', {}, 'Expired'), 'terminate')];
     const policies = demanding(`agreements.exists(a, a.name == "first") ${operator} agreements.exists(a, a.name == "third")`);

@@ -91,21 +91,21 @@ type RefusingWith = (agreements: readonly string[]) => number;
 /** Of ended agreements beside one that covers the data, those that a policy needs: alone, or together with the others. */
 function neededOf(ended: readonly string[], refusing: number, refusingWith: RefusingWith): string[] {
   const withAll = ended.length === 0 ? refusing : refusingWith(ended);
-  if (withAll >= refusing) return [];
-  return ended.filter((name) => refusingWith([name]) < refusing || refusingWith(ended.filter((other) => other !== name)) > withAll);
+  return ended.filter((name) => refusingWith([name]) < refusing || (withAll < refusing && refusingWith(ended.filter((other) => other !== name)) > withAll));
 }
 
 const asksOfAgreements = ({ policies }: PolicySet, { kind, name, rule }: Violation): boolean =>
-  kind === 'BisoPolicy' && /(?<![.\w])agreements\b/.test(policies.find((one) => one.name === name)?.spec.rules.find((one) => one.name === rule)?.requirement.expression ?? '');
+  kind === 'BisoPolicy' && /(?<![.\w/"'])agreements\b/.test(policies.find((one) => one.name === name)?.spec.rules.find((one) => one.name === rule)?.requirement.expression ?? '');
 
-/** Those that say what becomes of the pod: also an ended agreement that a policy needs, or may have needed before it was deleted; not a successor that is yet to begin. */
+/** Those that say what becomes of the pod: also an ended agreement that a policy needs, or else one that is not on the ledger and may have been deleted; not a successor that is yet to begin. */
 function deciding(set: PolicySet, violations: readonly Violation[], time: number, refusingWith: RefusingWith): Violation[] {
   const refusing = violations.filter(isRefusing);
   const isEarly = (one: Violation) => isNotInForce(one) && set.agreements.some((agreement) => agreement.name === one.name && isToBegin(agreement, time));
   const ended = violations.filter((one) => isNotInForce(one) && !isEarly(one));
   const warned = ended.filter((one) => !isRefusing(one));
   const names = neededOf(warned.map(({ name }) => name), refusing.length, refusingWith);
-  const needed = warned.filter(({ name, rule }) => (rule === 'exists' ? refusing.some((one) => asksOfAgreements(set, one)) : names.includes(name)));
+  const isGoneNeeded = names.length === 0 && refusing.some((one) => asksOfAgreements(set, one));
+  const needed = warned.filter(({ name, rule }) => (rule === 'exists' ? isGoneNeeded : names.includes(name)));
   return [...refusing.filter((one) => ended.length === 0 || !isEarly(one)), ...needed.map((one): Violation => ({ ...one, action: 'reject_workload' }))];
 }
 

@@ -28,6 +28,7 @@ it.each<[string, Standing]>([
 it.each<[string, Standing | undefined, RegExp]>([
   ['the quorum needs it', standing(4, 5), /4 of 5 validators are needed, missing: v-4\. .*raise it again.*delete the pod yourself/],
   ['it has lost others a moment ago', standing(3, 5), /missing: v-3, v-4/],
+  ['a partner is still catching up', standing(4, 4, { height: 900, validators: standing(4, 4).validators.map((one) => (one.index < 3 ? { ...one, lastHeight: 900 } : one)) }), /missing: v-3\./],
   ['it does not answer', undefined, /v-0 to tell the Job its status/],
 ])('a ready pod stays where %s', (_, its, why) => expect(beforeReplacing('v-0', its)).toMatch(why));
 

@@ -18,12 +18,13 @@ export const standingsIn = (settings: ClusterSettings): StandingOf => async (pod
   return status && { ...status, quorum: status.quorum ?? quorum(status.validators.length, settings.finalityThreshold) };
 };
 
-const spare = ({ validators, quorum: needed }: Standing) => validators.filter(({ connected }) => connected).length - needed;
+/** Blocks; who is further behind is catching up, and does not vote. */
+const FAR_BEHIND = 100;
+const missingOf = ({ validators, height }: Standing): string[] =>
+  validators.filter(({ connected, lastHeight }) => !connected || (lastHeight ?? height) < height - FAR_BEHIND).map(({ address }) => address);
 
-function whoIsMissing({ validators, quorum: needed }: Standing): string {
-  const missing = validators.filter(({ connected }) => !connected).map(({ address }) => address);
-  return `${needed} of ${validators.length} validators are needed, missing: ${missing.join(', ')}`;
-}
+const spare = (standing: Standing) => standing.validators.length - missingOf(standing).length - standing.quorum;
+const whoIsMissing = (standing: Standing) => `${standing.quorum} of ${standing.validators.length} validators are needed, missing: ${missingOf(standing).join(', ')}`;
 
 /** What to wait for before this ready pod is replaced, by what it says itself; undefined for nothing. */
 export function beforeReplacing(pod: string, standing: Standing | undefined): string | undefined {
