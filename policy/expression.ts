@@ -19,6 +19,8 @@ export interface CompiledExpression {
   needsPod: boolean;
   /** The pod's, which can be changed after its verdict. */
   readsLabels: boolean;
+  /** Those in force, which change without the request. */
+  readsAgreements: boolean;
   /** What it compares with a value that there is not, or asks in vain; said where a policy is taken in, as the cost is. */
   mistake: ExpressionFault | undefined;
   /** It reads nothing of the request, so it is the same for all. */
@@ -71,10 +73,11 @@ function compile(text: string, use: ExpressionUse, functions: Functions): Compil
     if (String(checked.type) !== 'bool') return refused(`gives ${String(checked.type)}, not bool`, 0);
     const untyped = functions === 'own' ? typeFault(parsed.ast) : undefined;
     if (untyped) return refused(untyped.message, untyped.position);
-    const constant = variablesOf(parsed.ast).size === 0;
+    const variables = variablesOf(parsed.ast);
+    const constant = variables.size === 0;
     const ofPod = [...membersOf(parsed.ast, 'pod')];
     const run = functions === 'former' ? (input: ExpressionInput): unknown => parsed(contextOf(input)) : metered(environments[use].parse(text), (bounds) => estimateCost(parsed.ast, 'whole', bounds).steps);
-    return { ok: true, expression: { text, needsNode: nodeNeed(parsed.ast), needsPod: ofPod.some((member) => member !== 'labels'), readsLabels: ofPod.includes('labels') || ofPod.includes('pod'), constant, mistake: impossibleValue(parsed.ast) ?? idleHas(parsed.ast), whenFalse: constant && functions === 'own' ? 'it forbids everything that it matches' : `${text} does not hold`, cost: (counting, bounds) => estimateCost(parsed.ast, counting, bounds), holds: (input) => run(input) === true } };
+    return { ok: true, expression: { text, needsNode: nodeNeed(parsed.ast), needsPod: ofPod.some((member) => member !== 'labels'), readsLabels: ofPod.includes('labels') || ofPod.includes('pod'), readsAgreements: variables.has('agreements'), constant, mistake: impossibleValue(parsed.ast) ?? idleHas(parsed.ast), whenFalse: constant && functions === 'own' ? 'it forbids everything that it matches' : `${text} does not hold`, cost: (counting, bounds) => estimateCost(parsed.ast, counting, bounds), holds: (input) => run(input) === true } };
   } catch (error) {
     return refused(firstLine(error), positionOf(error));
   }

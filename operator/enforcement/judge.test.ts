@@ -150,6 +150,7 @@ describe('of a pod that names two agreements, of which the first has ended', () 
     ['and not if a policy refuses it with or without', { agreements: [first('terminate'), second], policies: demanding('false') }, 'EU', 'report', 'demand'],
     ['it is cut off when the first is deleted', { agreements: [second], policies: gdpr }, 'EU', 'cut', 'first'],
     ['but not for a policy that asks nothing of agreements', { agreements: [second], policies: demanding('false') }, 'EU', 'report', 'demand'],
+    ['nor for one that only has the word in a text', { agreements: [second], policies: demanding('data.sourceRegion == "no agreements"') }, 'EU', 'report', 'demand'],
     ['it is moved to where the second covers it', { agreements: [first(), second] }, 'US', 'migrate', 'first'],
     ['unless the first suspends it', { agreements: [first('suspend'), second] }, 'US', 'cut', 'first'],
     ['the rules of a second that has not begun do not count', { agreements: [first('notify'), later] }, 'EU', 'report', 'first'],

@@ -1,5 +1,6 @@
 // What policy says of a pod that runs, where it runs, at this moment; and what that calls for (agreement 7.2; the plan: continuous evaluation). Pure.
 import { isDeepStrictEqual } from 'node:util';
+import { compilePolicySet } from '../../policy/compiledPolicySet.js';
 import { isOfParty, isToBegin } from '../../policy/court/checkAgreements.js';
 import { evaluate, MAX_LISTED, pinnedTo, type Circumstances } from '../../policy/evaluate.js';
 import type { AdmissionFacts, LedgerNode, NodeFacts, PolicySet, Verdict, Violation } from '../../policy/types.js';
@@ -90,22 +91,26 @@ type RefusingWith = (agreements: readonly string[]) => number;
 
 /** Of ended agreements beside one that covers the data, those that a policy needs: alone, or together with the others. */
 function neededOf(ended: readonly string[], refusing: number, refusingWith: RefusingWith): string[] {
-  const withAll = ended.length === 0 ? refusing : refusingWith(ended);
+  if (ended.length <= 1) return ended.filter((name) => refusingWith([name]) < refusing);
+  const withAll = refusingWith(ended);
   return ended.filter((name) => refusingWith([name]) < refusing || (withAll < refusing && refusingWith(ended.filter((other) => other !== name)) > withAll));
 }
 
-const asksOfAgreements = ({ policies }: PolicySet, { kind, name, rule }: Violation): boolean =>
-  kind === 'BisoPolicy' && /(?<![.\w/"'])agreements\b/.test(policies.find((one) => one.name === name)?.spec.rules.find((one) => one.name === rule)?.requirement.expression ?? '');
+function asksOfAgreements(set: PolicySet, facts: AdmissionFacts, { kind, name, rule }: Violation): boolean {
+  if (kind !== 'BisoPolicy') return false;
+  const { expression } = compilePolicySet(set).bisoRulesFor(facts, facts.data!).find((one) => one.policy.name === name && one.rule.name === rule) ?? {};
+  return expression?.ok === true && expression.expression.readsAgreements;
+}
 
 /** Those that say what becomes of the pod: also an ended agreement that a policy needs, or else one that is not on the ledger and may have been deleted; not a successor that is yet to begin. */
-function deciding(set: PolicySet, violations: readonly Violation[], time: number, refusingWith: RefusingWith): Violation[] {
+function deciding(set: PolicySet, violations: readonly Violation[], facts: AdmissionFacts, refusingWith: RefusingWith): Violation[] {
   const refusing = violations.filter(isRefusing);
-  const isEarly = (one: Violation) => isNotInForce(one) && set.agreements.some((agreement) => agreement.name === one.name && isToBegin(agreement, time));
+  const isEarly = (one: Violation) => isNotInForce(one) && set.agreements.some((agreement) => agreement.name === one.name && isToBegin(agreement, facts.time));
   const ended = violations.filter((one) => isNotInForce(one) && !isEarly(one));
   const warned = ended.filter((one) => !isRefusing(one));
-  const names = neededOf(warned.map(({ name }) => name), refusing.length, refusingWith);
-  const isGoneNeeded = names.length === 0 && refusing.some((one) => asksOfAgreements(set, one));
-  const needed = warned.filter(({ name, rule }) => (rule === 'exists' ? isGoneNeeded : names.includes(name)));
+  const names = neededOf(warned.filter(({ rule }) => rule !== 'exists').map(({ name }) => name), refusing.length, refusingWith);
+  const isGoneNeeded = () => names.length === 0 && refusing.some((one) => asksOfAgreements(set, facts, one));
+  const needed = warned.filter(({ name, rule }) => (rule === 'exists' ? isGoneNeeded() : names.includes(name)));
   return [...refusing.filter((one) => ended.length === 0 || !isEarly(one)), ...needed.map((one): Violation => ({ ...one, action: 'reject_workload' }))];
 }
 
@@ -121,7 +126,7 @@ function judgeAs(set: PolicySet, running: RunningPod): Judgement {
   const verdict = { ...whole, violations: whole.violations.slice(0, MAX_LISTED) };
   if (verdict.decision === 'allow') return { verdict, remedy: 'none' };
   const movable = isMovable(set, now);
-  return deciding(set, whole.violations, time, (revived) => verdictIf({ revived }).violations.filter(isRefusing).length).reduce<Judgement>(
+  return deciding(set, whole.violations, now, (revived) => verdictIf({ revived }).violations.filter(isRefusing).length).reduce<Judgement>(
     (gravest, violation) => {
       const remedy = remedyOf(set, violation, running, movable);
       return gravest.because === undefined || graver(remedy, gravest.remedy) !== gravest.remedy ? { verdict, remedy, because: violation } : gravest;

@@ -23,7 +23,7 @@ export const requiredBy = ({ agreements }: PolicySet, policy: string): string[] 
 
 function notInForce(agreement: Agreement, time: number): Violation {
   const { validFrom, validUntil } = agreement.spec.terms;
-  const why = agreement.state !== 'InForce' ? `it is ${agreement.state}` : time < Date.parse(validFrom) ? `it begins at ${validFrom}` : `it ended at ${validUntil}`;
+  const why = agreement.state !== 'InForce' ? `it is ${agreement.state}` : isToBegin(agreement, time) ? `it begins at ${validFrom}` : `it ended at ${validUntil}`;
   return agreementViolation(agreement.name, 'in-force', `agreement ${agreement.name} is not in force: ${why}`, 'name an agreement that is in force', agreement.spec.terms.purpose);
 }
 

@@ -54,11 +54,11 @@ function labelGuards(name: string, before: State, after: State): Violation[] {
   return [guard('TooLarge', `namespace ${name} would have ${count} labels; at most ${MOST_LABELS} of one that is enforced are recorded`, 'give it fewer')];
 }
 
+const othersGuards = (set: PolicySet, name: string, before: State, after: State): Violation[] => [...guardsOf(set, name, before, after), ...labelGuards(name, before, after)];
+
 /** What anybody but the operator is refused. Pure. */
-export function relabellingGuards(set: PolicySet, name: string, oldObject: Labelled | null, object: Labelled | null): Violation[] {
-  const [before, after] = [stateOf(set, name, oldObject), stateOf(set, name, object)];
-  return [...guardsOf(set, name, before, after), ...labelGuards(name, before, after)];
-}
+export const relabellingGuards = (set: PolicySet, name: string, oldObject: Labelled, object: Labelled): Violation[] =>
+  othersGuards(set, name, stateOf(set, name, oldObject), stateOf(set, name, object));
 
 /** Its pods are never asked about, so that they wait for nobody. */
 export const hostNamespace = (names: string): Violation =>
@@ -69,7 +69,7 @@ export const checkNamespace: Check = async (request, context) => {
   const set = context.client.policySet();
   const name = request.name || request.object?.metadata?.name || '';
   const [before, after] = [stateOf(set, name, request.oldObject), stateOf(set, name, request.object)];
-  const guards = request.user === context.operatorUser ? operatorsGuards(set, name, before, after) : relabellingGuards(set, name, request.oldObject, request.object);
+  const guards = request.user === context.operatorUser ? operatorsGuards(set, name, before, after) : othersGuards(set, name, before, after);
   if (before.by === after.by && guards.length === 0) return null;
   if (after.by !== null && holdsNobodyUp(name, context)) guards.push(hostNamespace(name));
   return factsOf(request, context, {
