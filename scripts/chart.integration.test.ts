@@ -120,6 +120,11 @@ it('lets the rollout find and reach the validators', async () => {
   expect((await template(chart, '-s', 'templates/network-policies.yaml')).stdout).toMatch(/operator: In, values: \[.*\brollout\b/);
 });
 
+it('asks before a rollback who still votes, without a token, and not before an installation, which Argo CD cannot tell from an upgrade', async () => {
+  const { stdout } = await template(chart, '-s', 'templates/shrink.yaml', '--is-upgrade', '--set', 'validators.replicas=5');
+  expect(stdout).toMatch(/helm.sh\/hook: pre-rollback\n.*automountServiceAccountToken: false.*--replicas=5\n/s);
+});
+
 it('says what --reuse-values leaves out', async () => {
   expect((await template(chart, '--set', 'resolver=null')).stderr).toContain('--reset-then-reuse-values');
 });

@@ -83,7 +83,7 @@ describe('the proposer of round 0', () => {
 
   it('keeps a reminder until it has the block that it lacked', async () => {
     const { driver, chain, types } = await withFakeTime(() => []);
-    driver.reminded(1);
+    driver.reminded(1, () => true);
     vi.advanceTimersByTime(baseTimeoutMs / 2);
     expect(types()).toEqual([]);
     vi.spyOn(chain, 'height', 'get').mockReturnValue(1);
@@ -91,10 +91,17 @@ describe('the proposer of round 0', () => {
     expect(types()).toEqual(['WorkAvailable']);
   });
 
+  it('is not reminded by one that is no member', async () => {
+    const { driver, types } = await withFakeTime(() => []);
+    driver.reminded(0, () => false);
+    vi.advanceTimersByTime(baseTimeoutMs);
+    expect(types()).toEqual([]);
+  });
+
   it('proposes after a pause when it is reminded, however often, and only for its height', async () => {
     const { driver, types } = await withFakeTime(() => []);
     driver.start();
-    for (const height of [0, 0, 1, 7]) driver.reminded(height);
+    for (const height of [0, 0, 1, 7]) driver.reminded(height, () => true);
     expect(types()).toEqual(['Start']);
     vi.advanceTimersByTime(baseTimeoutMs / 4);
     expect(types()).toEqual(['Start', 'WorkAvailable']);

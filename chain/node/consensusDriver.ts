@@ -108,13 +108,14 @@ export class ConsensusDriver {
   }
 
   /** Another validator, whose last block is of `height`, waits for the next. Not at once, or a faulty one could have empty blocks made without a pause. */
-  reminded(height: number): void {
+  reminded(height: number, isMemberOf: (set: ValidatorSet) => boolean): void {
     const id = `reminded-${height}`;
     if (this.#stopped || this.#timers.has(id) || height < this.chain.height || height > this.chain.height + 1) return;
+    if (!isMemberOf(this.chain.setAt(height + 1).set)) return;
     this.#after(id, this.chain.genesis.consensus.baseTimeoutMs * REMINDER_SHARE, () => {
       if (height === this.chain.height) this.dispatch({ type: 'WorkAvailable' });
       // The last proposer may have kept its block from this one, which is fetching it.
-      else this.reminded(height);
+      else this.reminded(height, isMemberOf);
     });
   }
 

@@ -32,7 +32,7 @@ function start(sizes: number[], character?: string, unsendable?: Error) {
       if (height === 666) throw new Error('a bug');
       heard.push(`status ${from} ${height}`);
     },
-    reminder: (height) => heard.push(`reminder ${height}`),
+    reminder: (from, height) => heard.push(`reminder ${from} ${height}`),
     blocks: (_, blocks) => heard.push(`blocks ${blocks.length}`),
     cosignature: (_, { height }) => heard.push(`cosignature ${height}`),
     snapshot: (_, manifest) => heard.push(`snapshot ${manifest}`),
@@ -104,7 +104,7 @@ describe('PeerDialogue', () => {
   it('learns its sender\'s height of a reminder', () => {
     const { dialogue, heard } = start([]);
     dialogue.received(1, encodePeerMessage('reminder', { height: 7 }));
-    expect(heard).toEqual(['status 1 7', 'reminder 7']);
+    expect(heard).toEqual(['status 1 7', 'reminder 1 7']);
   });
 
   it.each([

@@ -24,7 +24,7 @@ export interface DialogueHooks {
   wanted(from: number, ids: string[]): void;
   transactions(from: number, transactions: string[]): void;
   status(from: number, height: number): void;
-  reminder(height: number): void;
+  reminder(from: number, height: number): void;
   blocks(from: number, blocks: SyncBlock[]): void;
   cosignature(from: number, cosignature: Cosignature): void;
   /** A manifest, or a part's records; null when the peer has none. */
@@ -91,7 +91,7 @@ export class PeerDialogue {
         return this.hooks.status(from, message.height);
       case 'reminder':
         this.hooks.status(from, message.height);
-        return this.hooks.reminder(message.height);
+        return this.hooks.reminder(from, message.height);
       case 'blocks':
         return this.hooks.blocks(from, message.blocks);
       case 'cosignature':

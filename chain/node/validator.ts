@@ -233,7 +233,7 @@ export class Validator {
       wanted: (from, ids) => this.#gossip.wanted(from, ids),
       transactions: (from, transactions) => void this.#intake.gossiped(from, transactions).catch((error: unknown) => this.#intakeFailed(error)),
       status: (from, height) => this.#learned(from, height),
-      reminder: (height) => this.#driver.reminded(height),
+      reminder: (from, height) => this.#driver.reminded(height, (set) => this.#roster.indexIn(set, from) >= 0),
       snapshot: (from, manifest) => this.#snapshots.peers.manifest(from, manifest),
       part: (from, height, index, records) => this.#snapshots.peers.part(from, height, index, records),
       failed: (error) => this.#messageFailed(error),

@@ -199,6 +199,9 @@ describe('a mainnet that helm installed', () => {
       expect(await set.change({ add: others })).toEqual([...four, ...newcomers]);
       await waitForReady(mainnet.kubectl);
       step('seven decide and are ready');
+      await expect(mainnet.chart.upgrade(validators(VALIDATORS))).rejects.toThrow(`still vote: ${newcomers.join(', ')}`);
+      expect(await must(mainnet.kubectl, ['get', 'statefulset', `${RELEASE}-validator`, '-n', NAMESPACE, '-o', 'jsonpath={.spec.replicas}'])).toBe('7');
+      step('four pods are refused while seven vote');
       for (const name of newcomers) logs.push(await must(mainnet.kubectl, ['logs', name, '-n', NAMESPACE, '-c', 'validator']));
       const grown = await heightOf(mainnet.layout.endpoints[3]!);
       // Of seven, two may be gone.

@@ -251,7 +251,7 @@ podAntiAffinity:
   configMap: { name: {{ include "mainnet.name" . }}-settings }
 {{- end }}
 
-{{/* {root, component, args, settings, once}: the spec of a Job that runs one bpci command under its own account; settings: whether it reads those of the chart; once: exit code 2 is not tried again, and its log stays */}}
+{{/* {root, component, args, settings, once, noToken}: the spec of a Job that runs one bpci command under its own account; settings: whether it reads those of the chart; once: exit code 2 is not tried again, and its log stays */}}
 {{- define "mainnet.job" -}}
 {{- $name := include "mainnet.name" .root -}}
 backoffLimit: 3
@@ -272,7 +272,7 @@ template:
   spec:
     restartPolicy: {{ if .once }}Never{{ else }}OnFailure{{ end }}
     serviceAccountName: {{ $name }}-{{ .component }}
-    automountServiceAccountToken: true
+    automountServiceAccountToken: {{ not .noToken }}
     enableServiceLinks: false
     securityContext: {{- include "mainnet.podSecurity" .root | nindent 6 }}
     {{- include "mainnet.placement" (dict "root" .root "values" .root.Values.operator) | nindent 4 }}

@@ -1,6 +1,6 @@
 {{- $name := include "mainnet.name" . }}
 {{- $validators := printf "%s-validator" $name }}
-{{- $hook := dict "helm.sh/hook" "post-upgrade,post-rollback" "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded" }}
+{{- $hook := dict "helm.sh/hook" "post-upgrade,post-rollback" "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded" "helm.sh/hook-output-log-policy" "hook-failed" }}
 # After an upgrade: validators are replaced one at a time, each when all others are ready and a quorum stays. Its rights are no hooks: Helm would take them away when its timeout ends.
 apiVersion: v1
 kind: ServiceAccount

@@ -2,13 +2,13 @@
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import { kubeApiFor } from '../../../kube/kubeApiFor.js';
 import { CliError } from '../cliError.js';
-import { check } from './check.js';
+import { check, endpointsOf } from './check.js';
 import { conduct } from './conduct.js';
 import { openHome, type MemberKind } from './home.js';
 import { join, takeGenesis } from './join.js';
 import { leave } from './leave.js';
 import { publishedGenesis, type Place } from './publication.js';
-import { standingsIn } from './quorumGuard.js';
+import { standingsIn, votersAmong } from './quorumGuard.js';
 import { rollOut } from './rollout.js';
 import { readSettings } from './settings.js';
 import { untilAnswered } from './untilAnswered.js';
@@ -30,6 +30,11 @@ function seconds(text: string): number {
   const value = /^\d{1,5}$/.test(text) ? Number(text) : NaN;
   if (!(value >= 1)) throw new InvalidArgumentError('expected whole seconds from 1 to 99999.');
   return value * 1_000;
+}
+
+function count(text: string): number {
+  if (!/^\d{1,4}$/.test(text)) throw new InvalidArgumentError('expected a whole number below 10000.');
+  return Number(text);
 }
 
 export function addClusterCommands(program: Command, print: (line: string) => void): void {
@@ -84,6 +89,17 @@ export function addClusterCommands(program: Command, print: (line: string) => vo
       const standingOf = standingsIn(readSettings(settings));
       const api = kubeApiFor(kubeconfig);
       await rollOut(api, statefulSet, { standingOf, timeoutMs: timeout, print }).finally(() => api.close());
+    });
+  command('shrink', "before there are fewer validators' pods: fail if one that would end still votes")
+    .requiredOption('--settings <file>', 'settings.json of the chart, as it is before')
+    .requiredOption('--replicas <count>', 'how many pods stay', count)
+    .action(async (flags: { settings: string; replicas: number }) => {
+      const settings = readSettings(flags.settings);
+      const pods = endpointsOf(settings).map(({ name }) => name);
+      const ending = pods.slice(flags.replicas);
+      const voters = ending.length === 0 ? [] : votersAmong(ending, await Promise.all(pods.map(standingsIn(settings))));
+      if (voters.length > 0) throw new CliError(`validators.replicas would be ${flags.replicas}, which ends pods that still vote: ${voters.join(', ')}. Nothing was changed. Keep it at ${pods.length}, or remove them from the set first (docs/operations/scale-validators.md#remove). After a rollback that failed so, see docs/operations/README.md#roll-back`, 2);
+      print('no pod that is known to vote ends');
     });
   command('leave', 'before an uninstallation: remove the webhook configurations, and finalizers that nobody will serve')
     .option('--binding <name>', 'ClusterRoleBinding of the operator or the webhooks, taken away first; repeat', (name: string, all: string[] = []) => [...all, name])

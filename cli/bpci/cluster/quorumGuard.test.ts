@@ -2,7 +2,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, it } from 'vitest';
 import { quorum } from '../../../receipts/quorum.js';
-import { beforeEnding, beforeReplacing, standingsIn, type Standing } from './quorumGuard.js';
+import { beforeEnding, beforeReplacing, standingsIn, votersAmong, type Standing } from './quorumGuard.js';
 import type { ClusterSettings } from './settings.js';
 
 const standing = (connected: number, members: number, more: Partial<Standing> = {}): Standing => ({
@@ -43,6 +43,13 @@ it.each<[string, (Standing | undefined)[], RegExp]>([
   ['no block comes, though the one that started last cannot tell yet', [standing(4, 4), standing(4, 4, halted)], /chain-halted\.md/],
   ['nobody answers', [undefined], /a validator to tell/],
 ])('a rollout does not end where %s', (_, all, why) => expect(beforeEnding(all)).toMatch(why));
+
+it.each<[string, (Standing | undefined)[], string[]]>([
+  ['are members', [undefined, standing(7, 7)], ['v-4', 'v-5', 'v-6']],
+  ['are there, for the others vote no more as it is', [standing(5, 7)], ['v-4']],
+  ['were not removed, whatever one that is behind believes', [standing(7, 7, { height: 2 }), standing(5, 5)], ['v-4']],
+  ['somebody tells of', [undefined], []],
+])('of pods that are to end, those vote that %s', (_, all, voters) => expect(votersAmong(['v-4', 'v-5', 'v-6'], all)).toEqual(voters));
 
 it('works out the quorum for a validator of 0.1.0, and has no standing of one that does not answer', async () => {
   const server = createServer((_request, response) => response.end(JSON.stringify({ ...standing(7, 7), quorum: undefined })));

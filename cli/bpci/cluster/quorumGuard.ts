@@ -1,4 +1,4 @@
-// What the validators' own status says against a step of a rollout. Pods do not show it: a member may have none, and those of a halted chain are ready.
+// What the validators' own status says against a step of a rollout, or against fewer pods. Pods do not show it: a member may have none, and those of a halted chain are ready.
 import type { NodeStatus } from '../../../chain/node/api/context.js';
 import { quorum } from '../../../receipts/quorum.js';
 import { askStatus } from '../validatorApi.js';
@@ -33,6 +33,12 @@ export function beforeReplacing(pod: string, standing: Standing | undefined): st
   // A chain that is halted loses nothing, and the new template may be its cure.
   if (standing.halted || standing.index === null || toleratesNone || spare(standing) > 0) return undefined;
   return `a quorum without ${pod}: ${whoIsMissing(standing)}. ${BRING_BACK}. Or delete the pod yourself, and the chain halts until it is back`;
+}
+
+/** Of pods that are to end, those that vote, by the validator with the latest block. None where nobody answers: the change may be their cure. */
+export function votersAmong(ending: readonly string[], standings: readonly (Standing | undefined)[]): string[] {
+  const [latest] = standings.filter((standing) => standing !== undefined).toSorted((a, b) => b.height - a.height);
+  return ending.filter((pod) => latest?.validators.some(({ address, connected }) => connected && address === pod));
 }
 
 /** What to wait for before a rollout is a success; undefined for nothing. Those with the latest block are believed: one that is behind may only be cut off. */
