@@ -43,3 +43,9 @@ it('gives no root for a list of another length or with a leaf where it does not 
   expect(rootOfParts(parts.slice(1), 2)).toBeUndefined();
   expect(rootOfParts([...parts.slice(1), parts[0]!], 2)).toBeUndefined();
 });
+
+it('has no root where an empty part is given as a subtree, which no records would match', () => {
+  const subtree = { digest: 'ab'.repeat(32) };
+  expect(rootOfParts([subtree, null], 1)).toBeDefined();
+  expect(rootOfParts([subtree, { digest: '00'.repeat(32) }], 1)).toBeUndefined();
+});

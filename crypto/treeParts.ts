@@ -13,12 +13,13 @@ export function partOfKey(key: string, depth: number): number {
 }
 
 /**
- * Root of the tree that has these parts, 2^depth of them, hex; undefined when a leaf stands in a part that it does not belong to.
- * For a root there is one such list alone: what differs, in digests or in what is a leaf, folds to another root or has no records.
+ * Root of the tree that has these parts, 2^depth of them, hex; undefined when a leaf stands in a part that it does not belong to, or nothing is given as a subtree.
+ * For a root there is one such list alone: what differs, in digests or in what is a leaf, folds to another root or has the same records.
  */
 export function rootOfParts(parts: readonly TreePart[], depth: number): string | undefined {
   const isMisplaced = (part: TreePart, index: number): boolean => part !== null && 'path' in part && prefixOf(pack(part.path), depth) !== index;
-  if (parts.length !== 2 ** depth || parts.some(isMisplaced)) return undefined;
+  const isNothing = (part: TreePart): boolean => part !== null && 'digest' in part && pack(part.digest) === EMPTY;
+  if (parts.length !== 2 ** depth || parts.some(isMisplaced) || parts.some(isNothing)) return undefined;
   let level = parts.map(folded);
   while (level.length > 1) level = Array.from({ length: level.length / 2 }, (_, i) => join(level[2 * i], level[2 * i + 1]));
   return packedToHex(level[0]?.digest ?? EMPTY);

@@ -17,7 +17,8 @@ export class ShapeError extends Error {
 export type Shape<T> = (value: unknown, path: string) => T;
 type ShapeOf<S> = S extends Shape<infer T> ? T : never;
 
-function describe(value: unknown): string {
+/** A stranger's value in a few words, however long or deep it is. */
+export function describe(value: unknown): string {
   if (typeof value === 'string') return JSON.stringify(value.length > 60 ? `${value.slice(0, 57)}...` : value);
   if (value === undefined) return 'missing';
   if (value === null || typeof value !== 'object') return String(value);

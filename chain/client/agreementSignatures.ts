@@ -2,7 +2,7 @@
 import { AGREEMENT_SIGNATURE_DOMAIN, agreementSubject, missingSignatures } from '../../api/agreementSubject.js';
 import type { FieldError } from '../../api/fieldError.js';
 import type { AgreementSpec } from '../../api/index.js';
-import { sha256OfJson } from '../../crypto/canonicalJson.js';
+import { canonicalJson, CanonicalJsonError, sha256OfJson } from '../../crypto/canonicalJson.js';
 import { signEd25519, verifyEd25519 } from '../../crypto/ed25519.js';
 import { concatBytes, fromHex, isHex, toHex, utf8 } from '../../crypto/encoding.js';
 import type { AccountKey } from './keyFile.js';
@@ -13,6 +13,17 @@ const SIGNATURE_BYTES = 64;
 /** sha256 of the canonical JSON of what the parties sign, hex. */
 export function agreementHash(spec: AgreementSpec): string {
   return sha256OfJson(agreementSubject(spec));
+}
+
+/** Of a stranger's spec: what has no canonical form has no hash, and what is too deep for one cannot be checked. */
+export function formErrors(spec: object): FieldError[] {
+  try {
+    canonicalJson(spec);
+    return [];
+  } catch (error) {
+    if (!(error instanceof CanonicalJsonError)) throw error;
+    return [{ path: `spec${error.path.slice(1, 200)}`, value: undefined, message: error.message.slice(error.path.length + 2), cure: 'give only text, whole numbers, lists and objects' }];
+  }
 }
 
 const messageOf = (spec: AgreementSpec) => concatBytes(TAG, fromHex(agreementHash(spec), 32));

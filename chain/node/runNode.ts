@@ -41,13 +41,17 @@ async function run(logger: Logger, make: (fatal: (error: NodeError) => void, res
   for (const event of ['SIGTERM', 'SIGINT', 'disconnect'] as const) process.on(event, () => end(undefined));
   for (const event of ['uncaughtException', 'unhandledRejection'] as const) process.on(event, (error: unknown) => end(unexpected(error)));
   let failure: NodeError | undefined;
+  let force: NodeJS.Timeout | undefined;
+  const hurry = () => (force ??= setTimeout(() => process.exit(failure?.exitCode ?? 1), STOP_WITHIN_MS));
+  // A start may take long, for a snapshot.
+  void ended.then(hurry);
   try {
     await begin();
     failure = await ended;
   } catch (error) {
     failure = error instanceof NodeError ? error : unexpected(error);
   }
-  const force = setTimeout(() => process.exit(failure?.exitCode ?? 1), STOP_WITHIN_MS);
+  hurry();
   await node.stop().catch((error: unknown) => logger.error('stopping failed', { reason: reasonOf(error) }));
   clearTimeout(force);
   if (failure) reportState({ state: 'fatal', code: failure.code, text: failure.message, exitCode: failure.exitCode });

@@ -8,6 +8,7 @@ import { readFault, writeFault } from '../../api/textFile.js';
 import { finalisedBlock } from '../../chain/client/answers.js';
 import { homeFiles, loadGenesis } from '../../chain/node/config.js';
 import { replayChain } from '../../chain/node/replayChain.js';
+import { NodeError } from '../../chain/node/nodeError.js';
 import { BlockStore } from '../../chain/node/storage/blockStore.js';
 import { genesisHash, validateGenesis } from '../../chain/ledger/genesis.js';
 import type { FinalisedBlock, Genesis } from '../../chain/types.js';
@@ -39,7 +40,7 @@ export function addArchiveCommands(program: Command, print: (text: string) => vo
     .option('--genesis <file>', 'the genesis document that is trusted: the chain must begin with it')
     .action(async ({ home, file, genesis: trusted }: { home: string; file?: string; genesis?: string }) => {
       const started = Date.now();
-      const { genesis, blocks } = file === undefined ? openHome(home) : await openFile(file);
+      const { genesis, blocks } = await (file === undefined ? openHome(home) : openFile(file));
       const hash = genesisHash(genesis);
       if (trusted !== undefined && genesisHash(loadGenesis(trusted)) !== hash) throw new CliError(`--genesis ${trusted}: the chain of ${file ?? home} begins with another genesis, ${hash}`, 1);
       const result = await replayChain(genesis, blocks, (at) => {
@@ -64,11 +65,11 @@ interface Chain {
   blocks: Iterable<FinalisedBlock> | AsyncIterable<FinalisedBlock>;
 }
 
-function openHome(home: string): Chain & { height: number } {
+async function openHome(home: string): Promise<Chain & { height: number }> {
   const files = homeFiles(home);
   if (!existsSync(files.genesis)) throw new CliError(`--home ${home}: there is no genesis.json; name a validator's home directory or a relay's data directory`);
   const genesis = loadGenesis(files.genesis);
-  const store = BlockStore.openReadOnly(files.blocks);
+  const store = await BlockStore.openReadOnly(files.blocks, { chainId: genesis.chainId, genesisHash: genesisHash(genesis) });
   if (store.bodiesFrom > 1) {
     throw new CliError(`${home} no longer has block 1 to block ${store.bodiesFrom - 1}: they were dropped (--retain-blocks), or its chain began with a snapshot; export and replay need every block, so name the home of an archive node, or --file with a chain exported before`);
   }
@@ -84,7 +85,7 @@ function* blocksOf(store: BlockStore): Iterable<FinalisedBlock> {
 }
 
 async function exportChain({ home, out, to }: { home: string; out: string; to?: number }): Promise<string> {
-  const { genesis, blocks, height: top } = openHome(home);
+  const { genesis, blocks, height: top } = await openHome(home);
   if (to !== undefined && to > top) throw new CliError(`--to ${to}: the last final block is ${top}`);
   const isFile = out !== STANDARD_OUTPUT;
   const target = isFile ? await newFile(out) : process.stdout;
@@ -101,7 +102,7 @@ async function exportChain({ home, out, to }: { home: string; out: string; to?: 
     await pipeline(lines, target, { end: isFile });
   } catch (cause) {
     if (isFile) rmSync(out, { force: true });
-    throw cause instanceof CliError ? cause : new CliError(`--out ${out}: ${writeFault(cause)}`, 2, { cause });
+    throw cause instanceof CliError || cause instanceof NodeError ? cause : new CliError(`--out ${out}: ${writeFault(cause)}`, 2, { cause });
   }
   return `${last} blocks of chain "${genesis.chainId}" written to ${out}`;
 }

@@ -1,6 +1,7 @@
 // Hands on what parties and arbitrators signed themselves: the court has no key and can decide nothing; validators check every transaction.
 import { requestOnce } from '../../chain/client/transport.js';
 import type { SignedTransaction, TransactionType } from '../../chain/types.js';
+import { describe } from '../../receipts/shape.js';
 import { CourtError } from './courtError.js';
 
 /** Posts a raw transaction to one validator: status and body of its answer. */
@@ -20,7 +21,7 @@ export function readTransaction<T extends TransactionType>(raw: unknown, type: T
     throw new CourtError('BadRequest', `transaction: is no JSON: ${(cause as Error).message}`, 'transaction', { cause });
   }
   const found: unknown = value?.body?.type;
-  if (found !== type) throw new CourtError('BadRequest', `transaction.body.type: is ${JSON.stringify(found)?.slice(0, 80)}, this takes ${type}`, 'transaction.body.type');
+  if (found !== type) throw new CourtError('BadRequest', `transaction.body.type: is ${describe(found)}, this takes ${type}`, 'transaction.body.type');
   if (typeof value?.body?.payload !== 'object' || value.body.payload === null) throw new CourtError('BadRequest', 'transaction.body.payload: is no object', 'transaction.body.payload');
   return value as SignedTransaction<T>;
 }

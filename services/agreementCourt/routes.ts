@@ -5,10 +5,11 @@ import { API_VERSION } from '../../api/labels.js';
 import { schemaErrors } from '../../api/validate/schemaErrors.js';
 import { validateAgreement } from '../../api/validate/validateAgreement.js';
 import type { Agreement } from '../../api/index.js';
-import { agreementHash, verifyAgreementSignatures } from '../../chain/client/agreementSignatures.js';
+import { agreementHash, formErrors, verifyAgreementSignatures } from '../../chain/client/agreementSignatures.js';
 import type { ChainClient } from '../../chain/client/types.js';
 import { CASE_STATES, CATEGORIES, type CaseRecord } from '../../chain/courtTypes.js';
 import { stateKeys, type AgreementRecord, type TransactionType } from '../../chain/types.js';
+import { describe } from '../../receipts/shape.js';
 import { CourtError } from './courtError.js';
 import { readTransaction, relay, type Post } from './relay.js';
 
@@ -80,7 +81,7 @@ export function courtRoutes(context: CourtContext): CourtRoute[] {
   };
   const ofThisCourt = ({ spec }: { spec?: Partial<AgreementSpec> }): void => {
     if (spec?.jurisdiction !== jurisdiction)
-      throw new CourtError('Refused', `spec.jurisdiction: is ${JSON.stringify(spec?.jurisdiction)?.slice(0, 80)}, this court sits in ${jurisdiction}`, 'spec.jurisdiction');
+      throw new CourtError('Refused', `spec.jurisdiction: is ${describe(spec?.jurisdiction)}, this court sits in ${jurisdiction}`, 'spec.jurisdiction');
   };
 
   return [
@@ -109,7 +110,8 @@ function verify(body: unknown, chainId: string): object {
   if (typeof body !== 'object' || body === null || Array.isArray(body)) throw new CourtError('BadRequest', 'the body is no Agreement spec', 'body');
   const agreement = { apiVersion: API_VERSION, kind: 'Agreement', metadata: { name: 'agreement' }, spec: body } as unknown as Agreement;
   // All faults of a stranger's megabyte would be a hundred times as long.
-  const misshapen = schemaErrors('Agreement', agreement, 'first');
+  const formless = formErrors(body);
+  const misshapen = formless.length > 0 ? formless : schemaErrors('Agreement', agreement, 'first');
   const errors = misshapen.length > 0 ? misshapen : errorsOn(chainId, agreement);
   if (errors.length > 0) return { hash: null, errors, missing: [] };
   const spec = { ...agreement.spec, signatures: agreement.spec.signatures ?? [] };

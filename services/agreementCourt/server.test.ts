@@ -13,6 +13,7 @@ import { mustAgree } from './start.js';
 import { listen, courtApplication } from './server.js';
 import { courtRoutes, type CourtContext } from './routes.js';
 
+const DEEP = '['.repeat(50_000) + ']'.repeat(50_000);
 const ID = 'ab'.repeat(32);
 const one = { id: ID, state: 'Decided', category: 'Economic', evidence: [{ type: 'record' }], decisions: [{ tier: 1 }] } as unknown as CaseRecord;
 const records: Record<string, unknown> = { [`case/${ID}`]: one, [`agreement/${ID}`]: { agreementId: 'payments', state: 'InForce' } };
@@ -94,6 +95,8 @@ describe('agreements are verified', () => {
   it('by their hash, what is wrong, and who has still to sign', async () => {
     const { body } = await ask('POST', '/v1/agreements/verify', sample('Agreement').spec);
     expect(body).toMatchObject({ hash: expect.stringMatching(/^[0-9a-f]{64}$/) as string, missing: ['processor'], errors: [{ path: expect.stringContaining('signatures') as string }] });
+    expect((await ask('POST', '/v1/agreements/verify', `{"terms":${DEEP}}`)).body).toMatchObject({ hash: null, errors: [{ message: 'nested more than 128 levels' }] });
+    expect((await ask('POST', '/v1/agreements/verify', { ...sample('Agreement').spec, jurisdiction: '\ud800' })).body).toMatchObject({ hash: null, errors: [{ path: 'spec.jurisdiction' }] });
     expect((await ask('POST', '/v1/agreements/verify', {})).body).toMatchObject({ hash: null });
     const withTerms = async (terms: object) => (await ask('POST', '/v1/agreements/verify', { ...sample('Agreement').spec, terms: { ...sample('Agreement').spec.terms, ...terms } })).body;
     expect(await withTerms({ name: 'payments' })).toMatchObject({ hash: expect.any(String) as string });
@@ -146,6 +149,8 @@ describe('bad input', () => {
     ['POST', '/v1/cases', {}, 400, 'BadRequest'],
     ['POST', '/v1/cases', { transaction: 'x' }, 400, 'BadRequest'],
     ['POST', '/v1/cases', signed('stake.bond'), 400, 'BadRequest'],
+    ['POST', '/v1/cases', { transaction: `{"body":{"type":${DEEP}}}` }, 400, 'BadRequest'],
+    ['POST', '/v1/agreements', { transaction: `{"body":{"type":"agreement.deploy","payload":{"spec":{"jurisdiction":${DEEP}}}}}` }, 422, 'Refused'],
     ['POST', '/v1/agreements/verify', [], 400, 'BadRequest'],
     ['POST', '/v1/cases', { transaction: 'x'.repeat(700 * 1024) }, 413, 'TooLarge'],
   ])('%s %s is answered', async (method, path, body, status, code) => expect(await ask(method, path, body)).toMatchObject({ status, body: { error: { code } } }));

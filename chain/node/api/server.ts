@@ -44,10 +44,11 @@ function apiRoutes(context: ApiContext, held: HeldBytes): Route[] {
   return [...routes, document];
 }
 
-export function apiListener(context: ApiContext): RequestListener {
+/** `inFront` may answer some requests itself, within the same limits. */
+export function apiListener(context: ApiContext, inFront = (own: RequestListener, _held: HeldBytes): RequestListener => own): RequestListener {
   const held = new HeldBytes();
   const [questions, submissions] = [new Turns(), new Turns()];
-  const listener = submissionListener(context, submissions, apiApplication(context, held, submissions) as RequestListener);
+  const listener = inFront(submissionListener(context, submissions, apiApplication(context, held, submissions) as RequestListener), held);
   const reading: RequestListener = (request, response) => held.addBody(request, response, () => listener(request, response));
   // A body is read as it comes; its turn is when it is there.
   return oneAtATime((request, response) => (request.method === 'POST' ? reading(request, response) : questions.take(response, () => reading(request, response))));

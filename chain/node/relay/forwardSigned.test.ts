@@ -1,7 +1,8 @@
 // What a relay passes on of a validator's answer.
-import { createServer } from 'node:http';
+import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { HeldBytes } from '../../../api/heldBytes.js';
 import { EndpointPool } from '../../client/endpointPool.js';
 import { DEFAULT_TIMING } from '../../client/timing.js';
 import { forwardSigned } from './forwardSigned.js';
@@ -14,13 +15,27 @@ it.each([
   [[500, 404, 410, 404], 410],
   [[503, 404], 404],
   [[500], 500],
-  [[400, 200], 400],
+  [[400, 200], 200],
+  [[503, 400], 400],
 ])('of answers with the statuses %j, it gives %i', async (statuses, status) => {
   const ordered = () => statuses.map((one) => ({ transport: { text: () => Promise.resolve({ status: one, type: 'text/plain', body: 'x' }) } }));
-  const server = createServer(forwardSigned({ ordered } as unknown as EndpointPool, 1_000, () => undefined));
+  const server = createServer(forwardSigned({ ordered } as unknown as EndpointPool, 1_000, () => undefined, new HeldBytes()));
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   onTestFinished(() => void server.close());
   expect((await fetch(`http://127.0.0.1:${(server.address() as AddressInfo).port}/v1/halt`)).status).toBe(status);
+});
+
+it.each(['/v1/receipts/../blocks/1', '/v1/receipts/%2e%2e/blocks/1', '/v1/receipts/..\\blocks'])('passes on no %s', (url) => {
+  const own = vi.fn();
+  forwardSigned({} as EndpointPool, 1_000, own, new HeldBytes())({ method: 'GET', url } as IncomingMessage, {} as ServerResponse);
+  expect(own).toHaveBeenCalledOnce();
+});
+
+it('counts an answer that is not taken', async () => {
+  const ordered = () => [{ transport: { text: () => Promise.resolve({ status: 200, type: 'text/plain', body: 'x' }) } }];
+  const [add, response] = [vi.fn(), { writeHead: vi.fn(), end: vi.fn(), writableLength: 7 } as unknown as ServerResponse];
+  forwardSigned({ ordered } as unknown as EndpointPool, 1_000, () => undefined, { add } as unknown as HeldBytes)({ method: 'GET', url: '/v1/receipts?name=a.b', headers: {} } as IncomingMessage, response);
+  await vi.waitFor(() => expect(add).toHaveBeenCalledWith(response, 7));
 });
 
 it.each([
@@ -33,7 +48,7 @@ it.each([
   let asked = 0;
   for (const [index, server] of servers.entries()) {
     server.on('request', () => (asked += 1));
-    server.on('request', forwardSigned(new EndpointPool(urls.toSpliced(index, 1), DEFAULT_TIMING), DEFAULT_TIMING.requestMs, () => undefined));
+    server.on('request', forwardSigned(new EndpointPool(urls.toSpliced(index, 1), DEFAULT_TIMING), DEFAULT_TIMING.requestMs, () => undefined, new HeldBytes()));
     onTestFinished(() => server.close().closeAllConnections());
   }
   expect([(await fetch(`${urls[0]}/v1/halt`)).status, asked]).toEqual([503, times]);

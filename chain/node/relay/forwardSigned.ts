@@ -1,11 +1,13 @@
 // What only a validator can sign is asked of one: receipts, whose envelopes carry its signature, the log's cosigned checkpoint, and who is missing while the chain is halted. Who reads them verifies them.
 import { randomUUID } from 'node:crypto';
 import type { RequestListener } from 'node:http';
+import type { HeldBytes } from '../../../api/heldBytes.js';
 import type { EndpointPool } from '../../client/endpointPool.js';
 import { GONE } from '../../client/transport.js';
 import { ApiError } from '../api/apiError.js';
 
-const SIGNED = /^\/v1\/(receipts(\/|\?|$)|log\/checkpoint$|halt$)/;
+/** No dot, percent sign or backslash in the path: "receipts/../blocks" would be asked as another. */
+const SIGNED = /^\/v1\/(receipts(\/[\w/-]*)?(\?|$)|log\/checkpoint$|halt$)/;
 /** The header that names the relays that a request has come through: they may follow each other. */
 const PASSED = 'bpci-relays';
 /** Each may ask all that it follows, so the requests multiply with each. */
@@ -18,7 +20,7 @@ interface Answer {
 }
 
 /** Everything else goes to `own`. */
-export function forwardSigned(pool: EndpointPool, timeoutMs: number, own: RequestListener): RequestListener {
+export function forwardSigned(pool: EndpointPool, timeoutMs: number, own: RequestListener, held: HeldBytes): RequestListener {
   const self = randomUUID();
   return (request, response) => {
     const { method, url = '' } = request;
@@ -26,6 +28,7 @@ export function forwardSigned(pool: EndpointPool, timeoutMs: number, own: Reques
     const reply = ({ status, type, body }: Answer): void => {
       response.writeHead(status, { 'content-type': type, 'content-length': Buffer.byteLength(body) });
       response.end(body);
+      held.add(response, response.writableLength);
     };
     const passed = request.headers[PASSED]?.toString().split(',') ?? [];
     if (passed.includes(self) || passed.length >= MAX_RELAYS) return reply(notYet(`no validator answers within ${MAX_RELAYS} relays; try again, or ask one of them`));
@@ -43,10 +46,10 @@ async function ask(pool: EndpointPool, path: string, timeoutMs: number, headers:
     const answer = await transport.text(path, absent() ? Math.ceil(timeoutMs / 3) : timeoutMs, headers).catch(() => undefined);
     // Node's client takes any three digits for a status; its server throws at some.
     if (!answer || answer.status < 200 || answer.status >= 600) continue;
-    if (answer.status < 500 && answer.status !== 404 && answer.status !== GONE) return answer;
+    if (answer.status === 200) return answer;
     refusals.push(answer);
   }
-  return absent() ?? refusals[0] ?? notYet('no validator answers this relay at the moment; try again, or ask one of them');
+  return absent() ?? refusal(400) ?? refusals[0] ?? notYet('no validator answers this relay at the moment; try again, or ask one of them');
 }
 
 function notYet(message: string): Answer {

@@ -28,14 +28,15 @@ import type { Logger } from '../logger.js';
 import { listenForMetrics, NodeMetrics } from '../metrics.js';
 import { NodeError } from '../nodeError.js';
 import { nodeStatus } from '../nodeStatus.js';
-import { fetchSnapshot } from '../snapshot/fetchSnapshot.js';
+import { fetchSnapshot, type FetchOptions } from '../snapshot/fetchSnapshot.js';
 import { httpSource } from '../snapshot/httpSource.js';
-import { hasHistory, STUCK_MS } from '../snapshot/snapshotCatchUp.js';
+import { ALONE_MS, hasHistory, STUCK_MS } from '../snapshot/snapshotCatchUp.js';
 import { adoptInstalled, installSnapshot } from '../snapshot/installSnapshot.js';
 import { SnapshotFiles } from '../snapshot/snapshotFiles.js';
 import { disk, makeDirectory, replaceFile } from '../storage/durableFile.js';
 import { acquireExclusiveLock, type ExclusiveLock } from '../storage/exclusiveLock.js';
 import { forwardSigned } from './forwardSigned.js';
+import { keepingUp, type Look } from './keepingUp.js';
 
 /** What it serves at rest is so much older than what the validators have, by blocks that change nothing but who was heard when. */
 const HOLD_MS = 9_000;
@@ -77,11 +78,12 @@ export class Relay {
   #chain!: ChainState;
   #lock: ExclusiveLock | undefined;
   #servers: Server[] = [];
-  #running: Promise<void> = Promise.resolve();
+  #running: Promise<unknown> = Promise.resolve();
   #current: { abort: AbortController; holdMs: number } | undefined;
   #progressAt = Date.now();
   /** Height of the others when it began to follow them: until it is there, what it serves is old. */
   #aim: number | undefined;
+  #isBehind = false;
   /** Since when it is told that the block after this height was dropped. */
   #stood = { height: -1, since: 0 };
 
@@ -102,14 +104,14 @@ export class Relay {
       await this.#openChain(files);
       // For export and replay; only now is it known to be that of the chain here.
       if (!existsSync(files.genesis)) await replaceFile(disk, files.genesis, utf8(`${JSON.stringify(genesis, null, 2)}\n`), 0o644);
-      const listener = forwardSigned(this.#pool, DEFAULT_TIMING.requestMs, apiListener(this.#context()));
+      const listener = apiListener(this.#context(), (own, held) => forwardSigned(this.#pool, DEFAULT_TIMING.requestMs, own, held));
       this.#servers.push(await listen(listener, { ...api, flag: '--api-port' }));
       this.#servers.push(await listenForMetrics(this.#metrics, () => this.status(), metrics));
     } catch (error) {
       await this.stop();
       throw error;
     }
-    this.#running = this.#run();
+    this.#running = Promise.all([this.#run(), this.#watchPace()]);
     this.hooks.listening(`relay ${name} of chain "${genesis.chainId}" at height ${this.#chain.height}: API ${api.host}:${api.port}, metrics ${metrics.host}:${metrics.port}, following ${this.config.from.join(', ')}`);
   }
 
@@ -122,13 +124,13 @@ export class Relay {
       this.#chain = await ChainState.open(blocks, genesis, changes);
     };
     await open();
-    if (hasHistory(this.#chain.store, snapshotSyncAbove) || !(await this.#install(this.#chain.height + snapshotSyncAbove))) return;
+    if (hasHistory(this.#chain.store, snapshotSyncAbove) || !(await this.#install(this.#chain.height + snapshotSyncAbove, { fewerThan: this.#enough, until: Date.now() + ALONE_MS }))) return;
     await this.#chain.store.close();
     await open();
   }
 
   /** A snapshot of a greater height, to be used when the chain is opened next. False when there is none, or it is to execute every block. */
-  async #install(above: number): Promise<boolean> {
+  async #install(above: number, alone?: FetchOptions['alone']): Promise<boolean> {
     const { genesis, dataDir, snapshotSyncAbove } = this.config;
     if (snapshotSyncAbove === 0) return false;
     const { blocks, incoming } = homeFiles(dataDir);
@@ -137,6 +139,7 @@ export class Relay {
       known: this.#chain.knownSet,
       directory: incoming,
       above,
+      alone,
       sources: this.#pool.endpoints.map((endpoint) => httpSource(endpoint, DEFAULT_TIMING)),
       refused: ({ name }, reason) => this.hooks.logger.warn('a snapshot was refused', { code: 'SnapshotRefused', endpoint: name, reason }),
       stopped: this.#stopped.signal,
@@ -177,7 +180,7 @@ export class Relay {
       round: 0,
       peers: [],
       heightOf: () => undefined,
-      syncing: this.#aim === undefined || header.height < this.#aim || this.#chain.isBeforeTrustedSet,
+      syncing: this.#aim === undefined || header.height < this.#aim || this.#isBehind || this.#chain.isBeforeTrustedSet,
       progressAt: this.#progressAt,
       holdMs: this.#current?.holdMs,
       mempool: { size: 0, bytes: 0 },
@@ -227,6 +230,20 @@ export class Relay {
         pauseMs = this.#chain.height > before ? DEFAULT_TIMING.retryMs : Math.min(LONGEST_PAUSE_MS, 2 * pauseMs);
       }
       await sleep(pauseMs, undefined, { signal: this.#stopped.signal }).catch(() => undefined);
+    }
+  }
+
+  /** Leaves a source that gives too few blocks. The others are asked only while the last block here is old. */
+  async #watchPace(): Promise<void> {
+    const everyMs = patienceMs(this.config.genesis.consensus.blockTimeMs) + HOLD_MS;
+    let before: Look | undefined;
+    while (await sleep(everyMs, true, { signal: this.#stopped.signal }).catch(() => false)) {
+      const others = Date.now() - this.#chain.header.timestamp > everyMs ? await this.#heightOfOthers().catch(() => undefined) : undefined;
+      const now = others === undefined ? undefined : { own: this.#chain.height, others };
+      const pace = keepingUp(before, now);
+      this.#isBehind = pace !== 'in step';
+      if (pace === 'slow') this.#current?.abort.abort(`the others have block ${others}, and this relay hardly gains on them with it`);
+      before = now;
     }
   }
 

@@ -27,6 +27,8 @@ export interface FetchOptions {
   /** Nor is one of a greater height. */
   to?: number;
   sources: readonly SnapshotSource[];
+  /** A snapshot that fewer than so many give is fetched only `until` then, ms since the epoch: all of them may be faulty, and slow. */
+  alone?: { fewerThan: number; until: number };
   /** The peer sent what is wrong. */
   refused(source: SnapshotSource, reason: string): void;
   stopped: AbortSignal;
@@ -80,12 +82,14 @@ async function bestManifest({ genesis, known, sources, above, to = Infinity, ref
 }
 
 /** 'Unknown': nobody has this snapshot any more, or fewer than the `rivals` who offer another: one alone can give its own as slowly as it likes. */
-async function fetchParts(incoming: IncomingSnapshot, { sources, refused, stopped }: FetchOptions, rivals = 1): Promise<'Complete' | 'Interrupted' | 'Unknown'> {
+async function fetchParts(incoming: IncomingSnapshot, { sources, refused, stopped, alone }: FetchOptions, rivals = 1): Promise<'Complete' | 'Interrupted' | 'Unknown'> {
   const { manifest } = incoming;
   const failures = new Map<SnapshotSource, number>();
   const unknown = new Set<SnapshotSource>();
   const isUnknown = (): boolean => sources.length > 0 && sources.length - unknown.size < rivals;
-  const isAsked = (source: SnapshotSource): boolean => !stopped.aborted && !isUnknown() && !unknown.has(source) && (failures.get(source) ?? 0) < MAX_FAILURES;
+  const gives = (source: SnapshotSource): boolean => !unknown.has(source) && (failures.get(source) ?? 0) < MAX_FAILURES;
+  const isLate = (): boolean => alone !== undefined && Date.now() > alone.until && sources.filter(gives).length < alone.fewerThan;
+  const isAsked = (source: SnapshotSource): boolean => !stopped.aborted && !isUnknown() && !isLate() && gives(source);
   const fetchOne = async (source: SnapshotSource, index: number): Promise<void> => {
     let value: unknown;
     try {

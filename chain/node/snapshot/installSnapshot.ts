@@ -8,8 +8,8 @@ import { BlockStore } from '../storage/blockStore.js';
 import { disk, makeDirectory, syncDirectory } from '../storage/durableFile.js';
 import { discardIncoming, type IncomingSnapshot } from './incomingSnapshot.js';
 
-/** No dots: LMDB takes a path with one for a file. */
-const beside = (blocks: string) => ({ making: `${blocks}-making`, next: `${blocks}-next`, old: `${blocks}-old` });
+/** No dots: LMDB takes a path with one for a file. And none that a person would move a store to, for these are deleted. */
+const beside = (blocks: string) => ({ making: `${blocks}-making`, next: `${blocks}-next`, old: `${blocks}-replaced-by-snapshot` });
 
 /** `votes`: what this validator has cast at least. Throws NodeError 'BadSnapshot' when the files were damaged meanwhile, 'StorageFailed'. */
 export async function installSnapshot(blocks: string, genesis: Genesis, incoming: IncomingSnapshot, votes: number): Promise<void> {

@@ -1,5 +1,5 @@
 // A state handed over in parts is exactly the one that a quorum certified, whoever lies about it and whenever the taker is killed; the chain goes on from it.
-import { readdirSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
@@ -121,6 +121,20 @@ describe('a snapshot', () => {
     expect(taken.store.log.inclusionProof(last)).toEqual(chain.store.log.inclusionProof(last));
     await taken.store.close();
     await chain.store.close();
+  });
+
+  it.each([[1, false], [2, true]])('that %d of three give is fetched beyond the time for one alone: %s', async (givers, isFetched) => {
+    const { chain, manifest, parts } = await source();
+    const { options } = fetching([0, 1, 2].map((at) => peer(String(at), manifest, (index) => (at < givers ? parts[index] : undefined))));
+    expect((await fetchSnapshot({ ...options, alone: { fewerThan: 2, until: 0 } })) !== undefined).toBe(isFetched);
+    await chain.store.close();
+  });
+
+  it('leaves a store alone that somebody has moved away', async () => {
+    const blocks = path.join(temporaryDirectory(), 'blocks');
+    mkdirSync(`${blocks}-old`);
+    await adoptInstalled(blocks, `${blocks}-incoming`);
+    expect(existsSync(`${blocks}-old`)).toBe(true);
   });
 
   it('is taken up where it was left, without asking again for what is there', async () => {

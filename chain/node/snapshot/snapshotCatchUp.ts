@@ -9,7 +9,7 @@ import { installSnapshot } from './installSnapshot.js';
 /** Before the same peers are asked again. Blocks are fetched meanwhile. */
 const RETRY_AFTER_MS = 60_000;
 /** Then blocks are fetched as well: one peer that gives its parts slowly would keep this validator behind for hours. */
-const ALONE_MS = 60_000;
+export const ALONE_MS = 60_000;
 /** Without a block for so long, though peers are far ahead, they have the next one no more. */
 export const STUCK_MS = 60_000;
 /** Peers tell their height more often: after so long without a word it is the links that were away, or this process. */

@@ -119,6 +119,8 @@ describe('BlockStore', () => {
     ['is cut short between pages', (file: string) => truncateSync(file, 8_192)],
     ['is empty', (file: string) => truncateSync(file, 0)],
     ['holds something else', (file: string) => writeFileSync(file, Buffer.alloc(30_000, 7))],
+    ['has pages overwritten', (file: string) => writeFileSync(file, readFileSync(file).fill(0x5a, 8_192))],
+    ['has headers that are no JSON', (file: string) => writeFileSync(file, readFileSync(file, 'latin1').replaceAll('{"header":{', '{"header":('), 'latin1')],
     [
       'has pages overwritten, noticed by an earlier start that died of it',
       (file: string) => {
@@ -140,6 +142,12 @@ describe('BlockStore', () => {
     await expect(BlockStore.open(directory, genesis)).rejects.toMatchObject({ code: 'CorruptStore', message: expect.stringContaining(directory) });
     expect(readFileSync(file)).toEqual(bytes);
   }, 30_000);
+
+  it('is not read for another chain', async () => {
+    const directory = temporaryDirectory();
+    await (await filled(directory)).close();
+    await expect(BlockStore.openReadOnly(directory, { ...genesis, genesisHash: 'other' })).rejects.toMatchObject({ code: 'OtherChain' });
+  });
 
   it('is not taken for damaged after a start that died, however long it takes to read', async () => {
     const directory = temporaryDirectory();

@@ -56,10 +56,9 @@ export interface HistoryEntry {
 type StoredHistory = [leaf: number, count: number, head: string];
 const historyEntry = ([leaf, count, head]: StoredHistory): HistoryEntry => ({ leaf, after: { count, head } });
 
-interface ChainMark {
+type ChainName = Pick<GenesisContent, 'chainId' | 'genesisHash'>;
+interface ChainMark extends ChainName {
   version: number;
-  chainId: string;
-  genesisHash: string;
 }
 
 /** LMDB itself only refers to `commitError`, which tells a moment later what the disk said: that it is full, for instance. Where a part still had room, it says "Input/output error". */
@@ -104,19 +103,22 @@ export class BlockStore {
     const store = BlockStore.#openFiles(directory, false);
     const mark = store.#meta.get('chain') as ChainMark | undefined;
     if (mark === undefined) await store.#create(genesis);
-    else await store.#mustBelongTo(directory, mark, genesis);
+    else await store.#mustBelongTo(mark, genesis);
     store.#openLog();
     return store;
   }
 
   /** For tools that look at the data of a validator, running or not. Throws NodeError. */
-  static openReadOnly(directory: string): BlockStore {
+  static async openReadOnly(directory: string, chain: ChainName): Promise<BlockStore> {
     if (!existsSync(path.join(directory, 'data.mdb'))) throw new NodeError('BadConfig', `${directory} holds no chain; name a validator's home directory`);
-    return BlockStore.#openFiles(directory, true);
+    const store = BlockStore.#openFiles(directory, true);
+    const mark = store.#meta.get('chain') as ChainMark | undefined;
+    if (mark) await store.#mustBelongTo(mark, chain);
+    return store;
   }
 
   /** Makes the store of a node whose chain begins with a snapshot, in an empty directory; until it is whole, it is one without a chain. Throws NodeError. */
-  static async fromSnapshot(directory: string, chain: Pick<ChainMark, 'chainId' | 'genesisHash'>, from: { manifest: SnapshotManifest; parts: AsyncIterable<StateRecord[]>; votes: number }): Promise<void> {
+  static async fromSnapshot(directory: string, chain: ChainName, from: { manifest: SnapshotManifest; parts: AsyncIterable<StateRecord[]>; votes: number }): Promise<void> {
     const store = BlockStore.#openFiles(directory, false);
     const { header, certificate, steps, edge } = from.manifest;
     try {
@@ -168,13 +170,13 @@ export class BlockStore {
     });
   }
 
-  async #mustBelongTo(directory: string, mark: ChainMark, genesis: GenesisContent): Promise<void> {
+  async #mustBelongTo(mark: ChainMark, genesis: ChainName): Promise<void> {
     const same = mark.version === STORE_VERSION && mark.chainId === genesis.chainId && mark.genesisHash === genesis.genesisHash;
     if (same) return;
     await this.close();
     throw new NodeError(
       'OtherChain',
-      `${directory} holds chain "${mark.chainId}" (genesis ${mark.genesisHash.slice(0, 16)}…, format ${mark.version}), ` +
+      `${this.directory} holds chain "${mark.chainId}" (genesis ${mark.genesisHash.slice(0, 16)}…, format ${mark.version}), ` +
         `not "${genesis.chainId}" (genesis ${genesis.genesisHash.slice(0, 16)}…, format ${STORE_VERSION}); name another data directory`,
     );
   }
@@ -213,20 +215,28 @@ export class BlockStore {
   }
 
   header(height: number): StoredHeader | undefined {
-    return this.#headers.get(height);
+    return this.#ofBlock(this.#headers, height);
+  }
+  /** Throws NodeError 'CorruptStore'. */
+  #ofBlock<V>(table: Database<V, number>, height: number): V | undefined {
+    try {
+      return table.get(height);
+    } catch (cause) {
+      throw cause instanceof SyntaxError ? corruptStore(this.directory, `block ${height} cannot be read`, cause) : cause;
+    }
   }
   /** undefined for block 0 and for heights not reached. */
   block(height: number): FinalisedBlock | undefined {
     if (this.#latest?.header.height === height) return this.#latest;
-    const head = this.#headers.get(height);
-    const transactions = this.#transactions.get(height);
+    const head = this.header(height);
+    const transactions = this.#ofBlock(this.#transactions, height);
     if (!head?.certificate || !transactions) return undefined;
     const { logSize } = head.header;
     return { header: head.header, certificate: head.certificate, transactions, statements: this.logTables.statements(this.#firstReceipt(height), logSize) };
   }
   /** Place in the log of a block's first receipt. */
   #firstReceipt(height: number): number {
-    return this.#headers.get(height - 1)?.header.logSize ?? 0;
+    return this.header(height - 1)?.header.logSize ?? 0;
   }
 
   /** The receipt of one executed transaction, or of what happened by itself: its place in the log, and its statement as it stands there. */

@@ -9,6 +9,7 @@ const MARK_FILE = 'opening';
 const PAGE_HEADER_BYTES = 24;
 const META_BYTES = 136;
 const MAGIC = 0xbeefc0de;
+const NO_PAGE = 2n ** 64n - 1n;
 const PROBE_TIMEOUT_MS = 120_000;
 
 /** Reads everything in a process of its own, which may die of it. */
@@ -24,6 +25,8 @@ await root.close();
 interface Meta {
   transaction: bigint;
   pageSize: bigint;
+  /** Number of the page that lists the tables. */
+  root: bigint;
   /** What the file should measure, in bytes; it may lawfully be a little shorter when its last pages are free. */
   expected: bigint;
 }
@@ -32,20 +35,32 @@ function metaAt(page: Buffer, offset: number): Meta | undefined {
   const meta = page.subarray(offset + PAGE_HEADER_BYTES, offset + PAGE_HEADER_BYTES + META_BYTES);
   if (meta.length < META_BYTES || meta.readUInt32LE(0) !== MAGIC) return undefined;
   const pageSize = BigInt(meta.readUInt32LE(24));
-  return { transaction: meta.readBigUInt64LE(128), pageSize, expected: (meta.readBigUInt64LE(120) + 1n) * pageSize };
+  return { transaction: meta.readBigUInt64LE(128), pageSize, root: meta.readBigUInt64LE(112), expected: (meta.readBigUInt64LE(120) + 1n) * pageSize };
+}
+
+/** Fewer bytes where the file ends. */
+function bytesAt(file: string, position: bigint, length: number): Buffer {
+  const bytes = Buffer.alloc(length);
+  const handle = openSync(file, 'r');
+  const read = readSync(handle, bytes, 0, length, position);
+  closeSync(handle);
+  return bytes.subarray(0, read);
 }
 
 function readMeta(file: string): Meta | undefined {
-  const head = Buffer.alloc(64 * 1024);
-  const handle = openSync(file, 'r');
-  const length = readSync(handle, head, 0, head.length, 0);
-  closeSync(handle);
-  const pages = head.subarray(0, length);
+  const pages = bytesAt(file, 0n, 64 * 1024);
   const first = metaAt(pages, 0);
-  const pageSize = length >= 52 ? pages.readUInt32LE(PAGE_HEADER_BYTES + 24) : 0;
+  const pageSize = pages.length >= 52 ? pages.readUInt32LE(PAGE_HEADER_BYTES + 24) : 0;
   const second = first && pageSize > 0 ? metaAt(pages, pageSize) : undefined;
   if (!first || !second) return undefined;
   return first.transaction > second.transaction ? first : second;
+}
+
+/** A page begins with its own number. Of a list of tables that is garbage the probe may see none, and find no fault. */
+function hasRoot(file: string, { root, pageSize, expected }: Meta): boolean {
+  if (root === NO_PAGE) return true;
+  const number = root * pageSize < expected ? bytesAt(file, root * pageSize, 8) : undefined;
+  return number?.length === 8 && number.readBigUInt64LE() === root;
 }
 
 function probe(directory: string, timeout: number): string | undefined {
@@ -67,6 +82,8 @@ export function refuseDamagedStore(directory: string, probeMs = PROBE_TIMEOUT_MS
   const isShort = BigInt(size) < meta.expected;
   // LMDB writes whole pages. What is left of one reads as zeros, which look like an empty table to the probe and end a process that writes.
   if (isShort && BigInt(size) % meta.pageSize !== 0n) throw corruptStore(directory, `${DATA_FILE} has ${size} bytes, which are no whole pages, and should have ${meta.expected}`);
+  // A validator that runs may have used the page again since.
+  if (!hasRoot(file, meta) && readMeta(file)?.transaction === meta.transaction) throw corruptStore(directory, `${DATA_FILE} has lost the page that lists its tables`);
   const suspicious = isShort || diedOpening;
   const fault = suspicious ? probe(directory, probeMs) : undefined;
   if (fault !== undefined) throw corruptStore(directory, fault);
