@@ -35,7 +35,7 @@ import { keyOf, type KubeObject, type Node, type Pod } from '../kube/kubeObject.
 import type { Logger } from './runtime/logger.js';
 import type { OperatorMetrics } from './runtime/metrics.js';
 import { isOver } from './scheduler/decide.js';
-import { confirmedGone, gonePods, orphans } from './scheduler/sweep.js';
+import { confirmedGone, gonePods, GRACE_MS, orphans } from './scheduler/sweep.js';
 
 export interface OperatorOptions {
   api: KubeApi;
@@ -56,8 +56,8 @@ export interface OperatorOptions {
 }
 
 const SWEEP_MS = 5 * 60_000;
-/** Pods that wait for the new leader come first. */
-const FIRST_SWEEP_MS = 2_000;
+/** Pods that wait for the new leader come first. The second finds those that were too young for the first. */
+const FIRST_SWEEPS_MS = [2_000, GRACE_MS + 15_000];
 const SILENCE_MS = 1_000;
 /** What other pods hold of a node is reported once for all that came or went meanwhile, and EncClusters count their nodes once for all that changed. */
 const GATHER_MS = 5_000;
@@ -91,7 +91,7 @@ export class Operator {
   readonly #journal: Journal;
   /** Nodes whose loss is being declared. */
   readonly #declaring = new Set<string>();
-  #firstSweep: NodeJS.Timeout | undefined;
+  #firstSweeps: NodeJS.Timeout[] = [];
   #sweeping: NodeJS.Timeout | undefined;
   #listening: NodeJS.Timeout | undefined;
   #stopped = false;
@@ -162,7 +162,7 @@ export class Operator {
       void this.#sweep();
       this.options.metrics.agreementExpiry.set((firstUncovered(client.policySet(), books.admissions.all(), client.head().timestamp) ?? 0) / 1_000);
     };
-    this.#firstSweep = setTimeout(lookOverPods, FIRST_SWEEP_MS);
+    this.#firstSweeps = FIRST_SWEEPS_MS.map((ms) => setTimeout(lookOverPods, ms));
     this.#sweeping = setInterval(() => {
       lookOverPods();
       // A former leader may have gone on for some seconds.
@@ -174,7 +174,7 @@ export class Operator {
 
   /** Begins no pass any more, and resolves when those in flight are over. The copies of the cluster go on. */
   async stop(): Promise<void> {
-    clearTimeout(this.#firstSweep);
+    this.#firstSweeps.forEach(clearTimeout);
     clearInterval(this.#sweeping);
     clearInterval(this.#listening);
     this.options.metrics.unheardNodes.set(0);

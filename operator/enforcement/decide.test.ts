@@ -22,6 +22,7 @@ const movedFor = (ms: number) =>
   pod('old', { labels: { [RUNTIME_LABELS.moving]: 'rs' }, owned: [], more: { annotations: { [BEFORE_ANNOTATION]: 'old,sibling', [SINCE_ANNOTATION]: new Date(NOW - ms).toISOString() } } });
 const moved = movedFor(0);
 const cutMeanwhile = pod('old', { labels: { [RUNTIME_LABELS.moving]: 'rs', [RUNTIME_LABELS.cut]: 'true' }, owned: [] });
+const apart = (one: Pod): Pod => ({ ...one, spec: { ...one.spec, affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [{ topologyKey: 'zone' }] } } } });
 const onNodesNetwork = (): Pod => ({ ...pod('a'), spec: { nodeName: 'us-1', hostNetwork: true } });
 const goes = (deletionGracePeriodSeconds: number) => pod('a', { more: { deletionTimestamp: 'now', deletionGracePeriodSeconds } });
 
@@ -37,6 +38,11 @@ describe('decide', () => {
     ['moves the next when the one before has ended', step(pod('a'), 'migrate', [{ ...moved, status: { phase: 'Failed' } }]), { do: 'detach', annotations: { [BEFORE_ANNOTATION]: 'a' } }],
     ['moves the next when the one before is being removed, be it held by a finalizer', step(pod('a'), 'migrate', [{ ...moved, metadata: { ...moved.metadata, deletionTimestamp: 'now' } }]), { do: 'detach', annotations: { [BEFORE_ANNOTATION]: 'a' } }],
     ['cuts off the others too when nothing serves in the place of the first', step(pod('a'), 'migrate', [cutMeanwhile]), { do: 'cut' }],
+    ['cuts off the others when the first is late, be it allowed again', step(pod('a'), 'migrate', [movedFor(MOVED_WITHIN_MS)]), { do: 'cut' }],
+    ['removes one that is cut off and keeps the pod in its place from a node', step(apart(cutMeanwhile), 'migrate', [pod('new', { node: null, ready: false })]), { do: 'stop' }],
+    ['keeps it when that has a node', step(apart(cutMeanwhile), 'migrate', [pod('new', { ready: false })]), { do: 'nothing' }],
+    ['keeps it while it serves', step(apart(moved), 'migrate', [pod('new', { node: null, ready: false })]), { do: 'nothing' }],
+    ['keeps one without anti-affinity', step(cutMeanwhile, 'migrate', [pod('new', { node: null, ready: false })]), { do: 'nothing' }],
     ['lets one that was cut off meanwhile serve again when it may', step(cutMeanwhile, 'none'), { do: 'restore' }],
     ['lets them wait for their turn cut off', step(pod('a', { labels: { [RUNTIME_LABELS.cut]: 'true' } }), 'migrate', [cutMeanwhile]), { do: 'nothing', againMs: 30_000 }],
     ['cuts off what no ReplicaSet makes again', step(pod('a', { owned: [] }), 'migrate'), { do: 'cut' }],

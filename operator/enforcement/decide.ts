@@ -2,6 +2,7 @@
 import { RUNTIME_LABELS } from '../../api/labels.js';
 import { isReady, type Pod } from '../../kube/kubeObject.js';
 import { byText } from '../../policy/compiledPolicySet.js';
+import type { PodSpecLike } from '../../policy/pod/podLike.js';
 import { isOver, stays } from '../scheduler/decide.js';
 import type { Judgement } from './judge.js';
 
@@ -56,6 +57,12 @@ const isViolating = ({ remedy }: Judgement) => remedy !== 'none' && remedy !== '
 const isCut = ({ metadata }: Pod) => metadata.labels?.[RUNTIME_LABELS.cut] === 'true';
 const beforeOf = ({ metadata }: Pod): string[] => (metadata.annotations?.[BEFORE_ANNOTATION] ?? '').split(',');
 const sinceOf = ({ metadata }: Pod): number => Date.parse(metadata.annotations?.[SINCE_ANNOTATION] ?? '');
+/** The leader that began it may have been some seconds ahead. */
+const isLate = (moved: Pod, now: number) => !(Math.abs(now - sinceOf(moved)) < MOVED_WITHIN_MS);
+
+/** Cut off, it serves nobody, and its anti-affinity may close the only zone that is left for the pod in its place. */
+const isInTheWay = (moved: Pod, own: readonly Pod[]): boolean =>
+  isCut(moved) && Boolean((moved.spec as PodSpecLike).affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.length) && own.some((one) => stays(one) && one.spec.nodeName === undefined);
 
 /** The pods that a ReplicaSet has, and those that are being moved from it, in the order in which that began. */
 function podsOf(controller: string, neighbours: readonly Pod[]): { own: Pod[]; underWay: Pod[] } {
@@ -73,13 +80,17 @@ function moving(controller: string, seen: Seen): Step {
   const before = new Set(beforeOf(pod));
   const replacedBy = serving.find(({ metadata }) => !before.has(metadata.uid));
   const later = underWay.length - 1 - underWay.findIndex(({ metadata }) => metadata.uid === pod.metadata.uid);
-  const lasts = now - sinceOf(pod);
-  // The leader that began it may have been some seconds ahead.
-  const isLate = !(Math.abs(lasts) < MOVED_WITHIN_MS);
   // Where one of the others has stopped serving, those that serve are never enough.
-  const isReplaced = replacedBy !== undefined && (isLate || pod.metadata.annotations?.[BESIDE_ANNOTATION] === undefined);
+  const isReplaced = replacedBy !== undefined && (isLate(pod, now) || pod.metadata.annotations?.[BESIDE_ANNOTATION] === undefined);
   if (isReplaced || serving.length + later >= wanted) return { do: 'removeMoved', ...(replacedBy ? { replacedBy } : {}) };
-  if (judgement.remedy === 'cut' || (isViolating(judgement) && isLate)) return cut(seen);
+  return unreplaced(seen, own);
+}
+
+function unreplaced(seen: Seen, own: readonly Pod[]): Step {
+  const { pod, judgement, now } = seen;
+  if (judgement.remedy === 'migrate' && isInTheWay(pod, own)) return { do: 'stop', why: 'it is cut off, and the pod in its place must be away from it' };
+  if (judgement.remedy === 'cut' || (isViolating(judgement) && isLate(pod, now))) return cut(seen);
+  const lasts = now - sinceOf(pod);
   return { do: 'nothing', why: 'waiting until the pod in its place is placed and ready', ...(lasts < MOVED_WITHIN_MS ? { againMs: MOVED_WITHIN_MS - lasts } : {}) };
 }
 
@@ -101,8 +112,8 @@ function migrate(seen: Seen): Step {
   const instead = cut(seen);
   if (owner?.kind !== 'ReplicaSet' || TEMPLATE_HASHES.every((label) => pod.metadata.labels?.[label] === undefined)) return instead;
   const { own, underWay } = podsOf(owner.uid, neighbours);
-  // Nothing serves in that one's place: this one would wait for its turn as long, and may not go on meanwhile either.
-  const isStuck = underWay.some(isCut);
+  // Nothing serves in that one's place: this one would wait for its turn as long, and may not go on meanwhile either. One that is allowed again is never cut off.
+  const isStuck = underWay.some((one) => isCut(one) || isLate(one, now));
   if (isStuck && instead.do !== 'nothing') return instead;
   const isBeside = underWay.length > 0;
   if (isStuck || (isBeside && !mayJoin({ own, underWay }))) return { do: 'nothing', why: 'other pods of its ReplicaSet are being moved', againMs: NEXT_TURN_MS };

@@ -10,7 +10,7 @@ import type { DecisionBook } from '../ledger/decisionBook.js';
 import { isOfCluster, type NodeAccounts } from '../ledger/nodeAccounts.js';
 
 /** A pod that was just admitted may not be stored yet. */
-const GRACE_MS = 60_000;
+export const GRACE_MS = 60_000;
 /** Of thousands that may have gone with their namespace: bindings would wait behind them. */
 const ASKED_AT_ONCE = 8;
 

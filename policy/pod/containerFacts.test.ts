@@ -13,6 +13,8 @@ describe('containers of a pod', () => {
 
   it.each<[name: string, container: object, pod: object, facts: object]>([
     ['nothing', {}, {}, {}],
+    ['limits of the pod where it has none', { resources: { limits: { cpu: 1 } } }, { resources: { limits: { cpu: 2, memory: '1Ki' } } }, { limits: { cpuMillis: 1_000, memoryBytes: 1_024 } }],
+    ['no capability without a name', { securityContext: { capabilities: { add: [''], drop: [''] } } }, {}, {}],
     ['limits as stated', { resources: { limits: { cpu: '1500m' }, requests: { memory: '1Gi' } } }, {}, { limits: { cpuMillis: 1_500 } }],
     ['what is explicitly not privileged', { securityContext: { privileged: false } }, {}, {}],
     ['the pod\'s settings where it has none of its own', {}, { securityContext: { runAsNonRoot: true, runAsUser: 5, seccompProfile: { type: 'RuntimeDefault' }, seLinuxOptions: { user: 'u' } } }, { runAsNonRoot: true, runAsUser: 5, seccompProfile: 'RuntimeDefault', seLinux: { user: 'u' } }],

@@ -10,12 +10,13 @@ function given<T extends object>(members: { [K in keyof T]: T[K] | undefined }):
 
 const sortedOnce = (names: readonly string[]) => [...new Set(names)].toSorted();
 const orNothing = <T>(list: T[]): T[] | undefined => (list.length > 0 ? list : undefined);
-const capabilities = (names: readonly string[] | undefined, prefix = /^CAP_/) => orNothing(sortedOnce((names ?? []).map((name) => name.replace(prefix, ''))));
+const capabilities = (names: readonly string[] | undefined, prefix = /^CAP_/) => orNothing(sortedOnce((names ?? []).map((name) => name.replace(prefix, '')).filter(Boolean)));
 /** Runtimes drop everything for ALL alone: CAP_ALL is to them a capability that there is not. */
 const ONE_CAPABILITY = /^CAP_(?!ALL$)/;
 
-function limitsOf({ resources }: ContainerLike): ContainerFacts['limits'] {
-  const { cpu, memory } = resources?.limits ?? {};
+/** Its own, or else those of the whole pod. */
+function limitsOf({ resources }: ContainerLike, { resources: whole }: PodSpecLike): ContainerFacts['limits'] {
+  const { cpu = whole?.limits?.['cpu'], memory = whole?.limits?.['memory'] } = resources?.limits ?? {};
   if (cpu === undefined && memory === undefined) return undefined;
   return given<NonNullable<ContainerFacts['limits']>>({
     cpuMillis: cpu === undefined ? undefined : parseQuantity(cpu, 3),
@@ -53,21 +54,22 @@ function securityOf({ securityContext: own = {} }: ContainerLike, pod: PodSecuri
   } as Partial<ContainerFacts>;
 }
 
-function factsOf(container: ContainerLike, pod: PodSecurity, kind: ContainerFacts['kind']): ContainerFacts {
+function factsOf(container: ContainerLike, pod: PodSpecLike, kind: ContainerFacts['kind']): ContainerFacts {
   const hostPorts = (container.ports ?? []).flatMap(({ hostPort }) => (hostPort ? [hostPort] : []));
   return given<ContainerFacts>({
     name: container.name ?? '',
     image: container.image ?? '',
     kind,
-    limits: limitsOf(container),
-    ...securityOf(container, pod),
+    limits: limitsOf(container, pod),
+    ...securityOf(container, pod.securityContext ?? {}),
     probeHosts: orNothing(sortedOnce(probeHostsOf(container))),
     hostPorts: orNothing([...new Set(hostPorts)].toSorted((a, b) => a - b)),
   } as ContainerFacts);
 }
 
 /** Throws QuantityError when a limit cannot be read. */
-export function containerFacts({ initContainers = [], containers = [], ephemeralContainers = [], securityContext: pod = {} }: PodSpecLike): ContainerFacts[] {
+export function containerFacts(pod: PodSpecLike): ContainerFacts[] {
+  const { initContainers = [], containers = [], ephemeralContainers = [] } = pod;
   return [
     ...initContainers.map((container) => factsOf(container, pod, container.restartPolicy === 'Always' ? 'sidecar' : 'init')),
     ...containers.map((container) => factsOf(container, pod, undefined)),

@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest';
 import type { TrafficRuleSpec } from '../../api/index.js';
 import { sample } from '../../api/testing/samples.js';
 import { hashOfJson } from '../../chain/client/hashOfJson.js';
+import { admissionFacts } from '../../chain/ledger/admission/admissionShapes.js';
 import { evaluate } from '../../policy/evaluate.js';
 import { aPolicy, aRule } from '../../policy/testing/builders.js';
 import type { AdmissionRequest } from '../admission/review.js';
@@ -175,6 +176,11 @@ describe('checkResource', () => {
     expect(await asked(request, context)).toMatchObject({ decision: 'refuse' });
     context.limitRanges = async (namespace) => (namespace === request.namespace ? [{ spec: { limits: [{ type: 'Container', default: { memory: '1Gi' } }] } }] : []);
     expect(await asked(request, context)).toMatchObject({ decision: 'allow' });
+  });
+
+  it('reads pod affinity of a Workload as of its own namespace, or the ledger would take no verdict', async () => {
+    const request = resourceRequest('Workload', ofPod({ affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [{ topologyKey: 'kubernetes.io/hostname', labelSelector: {} }] } } }));
+    expect(admissionFacts(await checkResource(request, testContext()), 'facts').pod!.constraints!.awayFromPods).toMatchObject([{ namespaces: [request.namespace] }]);
   });
 
   it('takes members that are null for left out', async () => {

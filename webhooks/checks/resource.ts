@@ -123,7 +123,7 @@ async function workloadQuestion(request: AdmissionRequest, context: CheckContext
     [LABELS.operationType]: data.operationType,
   };
   const annotations = { ...template.metadata?.annotations, [ANNOTATIONS.agreements]: data.agreements.join(',') };
-  const pod = { metadata: { labels, annotations }, spec: { ...template.spec, schedulerName: SCHEDULER_NAME } } as PodLike;
+  const pod = { metadata: { namespace: request.namespace, labels, annotations }, spec: { ...template.spec, schedulerName: SCHEDULER_NAME } } as PodLike;
   const read = readTemplate(pod, await context.limitRanges(request.namespace));
   // It cannot be changed, and its namespace may pass to another cluster.
   const enforcing = request.oldObject ? undefined : enforcement.cluster;
