@@ -7,7 +7,8 @@ const may = {
   chain: ['crypto', 'receipts', 'policy', 'api'],
   kube: ['api'],
   operator: ['kube', 'api', 'policy', 'receipts', 'chain/client', 'chain/types', 'chain/courtTypes', 'chain/governanceTypes', 'chain/instructionTypes'],
-  webhooks: ['kube', 'api', 'policy', 'receipts', 'chain/client', 'chain/types'],
+  // Of the ledger only the shape of a verdict's facts: a copy of its bounds would drift.
+  webhooks: ['kube', 'api', 'policy', 'receipts', 'chain/client', 'chain/types', 'chain/ledger/admission/admissionShapes'],
   services: ['api', 'policy', 'receipts', 'chain/client', 'chain/types', 'chain/courtTypes'],
 };
 const forbidden = Object.entries(may).map(([folder, allowed]) => ({

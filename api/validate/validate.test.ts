@@ -116,6 +116,11 @@ const violations = [
   violation('Workload', 'a container name twice', (w) => w.spec.template.spec.containers.push(w.spec.template.spec.containers[0]!), {
     path: 'spec.template.spec.containers[1].name',
   }),
+  violation('Workload', 'a variable twice', (w) => (w.spec.template.spec.containers[0]!['env'] = [{ name: 'A' }, { name: 'A' }]), { path: 'spec.template.spec.containers[0].env[1].name' }),
+  violation('Workload', 'a port twice', (w) => (w.spec.template.spec.containers[0]!['ports'] = [{ containerPort: 53, protocol: 'UDP' }, { containerPort: 53 }, { containerPort: 53, protocol: 'TCP' }]), {
+    path: 'spec.template.spec.containers[0].ports[2].containerPort',
+  }),
+  violation('Workload', 'a pull secret twice', (w) => (w.spec.template.spec['imagePullSecrets'] = [{ name: 'a' }, { name: 'a' }]), { path: 'spec.template.spec.imagePullSecrets[1].name' }),
   violation('Workload', 'a node of its own choice', (w) => (w.spec.template.spec.nodeName = 'eu-1'), {
     path: 'spec.template.spec.nodeName',
     value: 'eu-1',

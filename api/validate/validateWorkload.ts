@@ -4,6 +4,7 @@ import type { Workload, WorkloadSpec } from '../index.js';
 import { withDefaults } from '../defaults.js';
 import { ANNOTATIONS, LABELS, SCHEDULER_NAME } from '../labels.js';
 import { duplicateErrors } from './duplicates.js';
+import { repeatedKeys } from './keyedLists.js';
 import { isLabelValue, labelErrors } from './labelSyntax.js';
 import { schemaErrors } from './schemaErrors.js';
 
@@ -60,7 +61,7 @@ function identityErrors({ template, dataClassification, dataRegion, operationTyp
         ],
   );
   const annotations = Object.values(ANNOTATIONS)
-    .filter((key) => template.metadata?.annotations?.[key] !== undefined)
+    .filter((key) => key !== ANNOTATIONS.podGroupSize && template.metadata?.annotations?.[key] !== undefined)
     .map((key) => ({
       path: `${TEMPLATE}.metadata.annotations[${key}]`,
       value: template.metadata!.annotations![key],
@@ -88,6 +89,7 @@ export function validateWorkload(object: Workload, old?: Workload): FieldError[]
   const { name } = object.metadata;
   const errors = [
     ...podErrors(spec),
+    ...repeatedKeys(`${TEMPLATE}.spec`, spec.template.spec),
     ...labelErrors(`${TEMPLATE}.metadata.labels`, spec.template.metadata?.labels),
     ...labelErrors(`${TEMPLATE}.spec.nodeSelector`, spec.template.spec.nodeSelector),
     ...identityErrors(spec, name),

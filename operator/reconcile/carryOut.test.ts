@@ -34,6 +34,13 @@ it('misspelt fields of a pod template are named', async () => {
   await expect(applied).rejects.toMatchObject({ code: 'UnknownField', message: 'spec.template.spec.containers[name="a"].comand, spec.template.spec.nodeSelecter: there is no such field; correct its name' });
 });
 
+it('a field of another type is the fault of the Workload, not of the API server', async () => {
+  const message = 'failed to create typed patch object (payments/web; apps/v1, Kind=Deployment): .spec.template.spec.containers[name="a"].env[name="P"].value: expected string, got 8080';
+  const [api, object] = [{ patch: () => Promise.reject(new KubeError('Http500', 500, message)) } as unknown as KubeApi, { metadata: { name: 'web', namespace: 'payments' } }];
+  const applied = carryOut({ api } as Hands, RESOURCES.Workload, object, [{ do: 'apply', resource: RESOURCES.Deployment, object, live: undefined }], async () => undefined);
+  await expect(applied).rejects.toMatchObject({ code: 'InvalidField', status: 422, message: expect.stringMatching(/^\.spec\.template.*expected string/) as string });
+});
+
 it('what is wrong with the template of a new one is told, not that it is not there', async () => {
   const api = {
     patch: () => Promise.reject(new KubeError('Invalid', 422, 'volumeMounts[0].name: Not found: "data"')),

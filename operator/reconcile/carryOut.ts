@@ -32,6 +32,12 @@ export const othersOwn = (kind: string, { namespace, name }: ObjectMeta): string
 /** Fields of a pod template are not in the schema of a Workload, and the API server tells of them as of a fault of its own. */
 const UNDECLARED = /\.(spec\.\S+): field not declared in schema/g;
 
+/** So it is with a number where a text belongs. */
+function asInvalidField(error: unknown): unknown {
+  const [, fault] = (error instanceof KubeError && /failed to create typed patch object \(.*?\): (.*)/s.exec(error.message)) || [];
+  return fault === undefined ? error : new KubeError('InvalidField', 422, `${fault}; correct it in the Workload's template`, { cause: error });
+}
+
 /** A patch is answered with the whole object; the apply that follows names the field. */
 function unlessUndeclared(error: unknown): void {
   if (!isKubeError(error, 'Invalid') || !error.message.includes('strict decoding error')) throw error;
@@ -43,7 +49,7 @@ async function applyChild({ api }: Hands, resource: ResourceType, object: KubeOb
   } catch (error) {
     const unknown = error instanceof KubeError ? [...error.message.matchAll(UNDECLARED)].map(([, field]) => field) : [];
     if (unknown.length > 0) throw new KubeError('UnknownField', 422, `${[...new Set(unknown)].join(', ')}: there is no such field; correct its name`, { cause: error });
-    if (!isKubeError(error, 'Invalid')) throw error;
+    if (!isKubeError(error, 'Invalid')) throw asInvalidField(error);
     const { name, namespace, ownerReferences = [] } = object.metadata;
     // One without our labels is not in the copy of the cluster.
     const { metadata } = await api.get<KubeObject>(resource.path(name, namespace)).catch((other: unknown) => {

@@ -53,7 +53,7 @@ export class EventRecorder {
       if (known && (await this.#again(known))) return;
       const created = await this.api.create<KubeObject>(
         `/apis/events.k8s.io/v1/namespaces/${namespace}/events`,
-        this.#event(object, event, `${name.slice(0, 230)}.${randomBytes(8).toString('hex')}`, namespace),
+        this.#event(object, event, `${name.slice(0, 230).replace(/[.-]+$/, '')}.${randomBytes(8).toString('hex')}`, namespace),
       );
       this.#recorded.set(key, { path: `/apis/events.k8s.io/v1/namespaces/${namespace}/events/${created.metadata.name}`, count: 1 });
     } catch (error) {

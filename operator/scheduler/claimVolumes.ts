@@ -7,7 +7,7 @@ import type { KubeApi } from '../../kube/kubeApi.js';
 import { isKubeError } from '../../kube/kubeError.js';
 import { RESOURCES, type KubeObject, type Pod, type ResourceType } from '../../kube/kubeObject.js';
 import type { ClaimUsers } from './claimUsers.js';
-import { classNameOf, isReachedFrom, NO_PROVISIONER, nodesWithAll, shareOut, termsOfVolume, volumesFor, type Claim, type Given, type PersistentVolume, type Taken } from './readyVolumes.js';
+import { classNameOf, isReachedFrom, NO_PROVISIONER, nodesWithAll, shareOut, termsOfVolume, volumesFor, withinBounds, type Claim, type Given, type PersistentVolume, type Taken } from './readyVolumes.js';
 import { VolumePending, volumesOf } from './volumePending.js';
 
 /** Only its provisioner takes it off again: the volume may be under way. */
@@ -120,7 +120,7 @@ export async function volumeNodes(api: Pick<KubeApi, 'get'>, pod: Pod, taken: Ta
   }
   if (unchosen.length > 0) found.push(...(await readyNodes(api, unchosen, taken)));
   users?.take(all, pod);
-  return [...new Map(found.filter(({ length }) => length > 0).map((terms) => [JSON.stringify(terms), terms])).values()];
+  return [...new Map(found.filter(({ length }) => length > 0).map(withinBounds).map((terms) => [JSON.stringify(terms), terms])).values()];
 }
 
 const outOfReach = ({ metadata }: Claim, node: string) => new VolumePending(`the volume of PersistentVolumeClaim ${metadata.name} cannot be used on node ${node}`);

@@ -113,8 +113,8 @@ type Term = NodeTerms[number];
 const listOf = ({ matchExpressions: [first, ...more] = [] }: Term) => (first?.operator === 'In' && more.length === 0 ? first : undefined);
 
 /** A term for each value, so that volumes of one node are found together, however many nodes reach some of them. */
-const placesOf = (volume: PersistentVolume): Term[] =>
-  nodeTerms(termsOfVolume(volume)).flatMap((term) => listOf(term)?.values?.map((value): Term => ({ matchExpressions: [{ ...listOf(term)!, values: [value] }] })) ?? [term]);
+const placesIn = (terms: NodeTerms): Term[] =>
+  terms.flatMap((term) => listOf(term)?.values?.map((value): Term => ({ matchExpressions: [{ ...listOf(term)!, values: [value] }] })) ?? [term]);
 
 /** Terms that differ by a label's value alone become one, as far as the ledger takes its values. */
 function joined(terms: readonly Term[]): NodeTerms {
@@ -131,6 +131,10 @@ function joined(terms: readonly Term[]): NodeTerms {
   return [...lists, ...terms.filter((term) => !listOf(term))].slice(0, MOST_TERMS);
 }
 
+/** The same nodes in terms that the ledger takes; fewer where there are too many. */
+export const withinBounds = (terms: NodeTerms): NodeTerms =>
+  terms.length > MOST_TERMS || terms.some((term) => (listOf(term)?.values?.length ?? 0) > MOST_VALUES) ? joined(placesIn(terms)) : terms;
+
 /** Nodes that reach a volume for each of the claims, which are of one StorageClass: empty when every node does, undefined when none does. */
 export function nodesWithAll(claims: readonly Claim[], volumes: readonly PersistentVolume[], taken: Taken): NodeTerms | undefined {
   const isEnough = (some: readonly PersistentVolume[]) => Array.isArray(shareOut(claims, some, taken));
@@ -138,7 +142,7 @@ export function nodesWithAll(claims: readonly Claim[], volumes: readonly Persist
   if (isEnough(everywhere)) return [];
   const places = new Map<string, { term: Term; here: PersistentVolume[] }>();
   for (const volume of volumes) {
-    for (const term of placesOf(volume)) {
+    for (const term of placesIn(nodeTerms(termsOfVolume(volume)))) {
       const key = JSON.stringify(term);
       const place = places.get(key);
       if (place) place.here.push(volume);

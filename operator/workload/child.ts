@@ -1,9 +1,8 @@
 // The Deployment or Job that a Workload owns, as the operator wants it.
 import type { Workload } from '../../api/index.js';
 import { API_VERSION, LABELS, TEMPLATE_MARK } from '../../api/labels.js';
-import { hashOfJson } from '../../chain/client/hashOfJson.js';
 import { RESOURCES, type KubeObject, type ResourceType } from '../../kube/kubeObject.js';
-import { podTemplate } from './podTemplate.js';
+import { hashOfTemplate, podTemplate } from './podTemplate.js';
 
 /** Tries of a Job's pods before it fails. */
 const BACKOFF_LIMIT = 3;
@@ -14,7 +13,7 @@ export function wantedChild(workload: Workload): KubeObject & { spec: Record<str
   const { name, namespace, uid = '' } = workload.metadata;
   const { kind, replicas } = workload.spec;
   const template = podTemplate(workload);
-  const mark = kind === 'Deployment' ? { [TEMPLATE_MARK]: hashOfJson(template).slice(0, 16) } : undefined;
+  const mark = kind === 'Deployment' ? { [TEMPLATE_MARK]: hashOfTemplate(template).slice(0, 16) } : undefined;
   return {
     apiVersion: RESOURCES[kind].apiVersion,
     kind,

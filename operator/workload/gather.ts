@@ -1,7 +1,6 @@
 // What is known about a Workload: its record on the ledger, its Deployment or Job, its pods and their certified decisions, and what policy says of it now.
 import type { Workload, WorkloadDecision } from '../../api/index.js';
 import type { ChainClient } from '../../chain/client/types.js';
-import { hashOfJson } from '../../chain/client/hashOfJson.js';
 import { stateKeys, type WorkloadRecord, type WorkloadRegistration } from '../../chain/types.js';
 import type { LimitRangeLike } from '../../policy/pod/limitRanges.js';
 import type { Verdict } from '../../policy/types.js';
@@ -10,7 +9,7 @@ import type { Refused } from '../ledger/refusalMemory.js';
 import type { Informer } from '../../kube/informer.js';
 import { keyOf, type Deployment, type Job, type KubeObject, type Pod } from '../../kube/kubeObject.js';
 import { isOwnedBy } from './child.js';
-import { dataOf } from './podTemplate.js';
+import { dataOf, hashOfTemplate } from './podTemplate.js';
 import { previewVerdict } from './previewVerdict.js';
 
 /** That a status shows. */
@@ -77,7 +76,7 @@ export function registrationOf(object: Workload): WorkloadRegistration {
     cluster: clusterRef,
     workloadKind: kind,
     replicas,
-    templateHash: hashOfJson(template),
+    templateHash: hashOfTemplate(template),
     data: dataOf(object),
   };
 }

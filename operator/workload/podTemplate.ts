@@ -2,6 +2,8 @@
 import type { Workload } from '../../api/index.js';
 import { ANNOTATIONS, LABELS, SCHEDULER_NAME } from '../../api/labels.js';
 import { withoutNulls } from '../../api/withoutNulls.js';
+import { withNumbersAsText } from '../../api/withNumbersAsText.js';
+import { hashOfJson } from '../../chain/client/hashOfJson.js';
 import type { DataFacts } from '../../policy/types.js';
 
 /** Sorted and without repetition, so that the same workload is the same data whatever the order it was written in. */
@@ -17,6 +19,9 @@ export function dataOf({ spec }: Workload): DataFacts {
     agreements: set(spec.agreementRefs),
   };
 }
+
+/** sha256, hex. */
+export const hashOfTemplate = (template: object): string => hashOfJson(withNumbersAsText(template));
 
 export interface IdentifiedTemplate {
   metadata: { labels: Record<string, string>; annotations: Record<string, string> };

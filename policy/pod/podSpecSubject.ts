@@ -1,4 +1,5 @@
 // What of a pod its admission verdict binds to: the whole spec but the node, which only a certified decision may set, and what may change while the pod waits.
+import { withNumbersAsText } from '../../api/withNumbersAsText.js';
 import type { PodLike } from './podLike.js';
 
 /** They grant nothing: scheduling gates are lifted between admission and placement, and the time that a pod may run can be shortened at any time. */
@@ -10,5 +11,5 @@ const CHANGING = ['schedulingGates', 'activeDeadlineSeconds'];
  */
 export function podSpecSubject({ spec = {} }: PodLike, changing: readonly string[] = CHANGING): unknown {
   const rest = Object.fromEntries(Object.entries(spec).filter(([field]) => field !== 'nodeName' && !changing.includes(field)));
-  return JSON.parse(JSON.stringify(rest), (_key, value: unknown) => (typeof value === 'number' && !Number.isSafeInteger(value) ? String(value) : value));
+  return withNumbersAsText(rest);
 }

@@ -42,6 +42,14 @@ it('says of a namespace where nobody is held up only what tells that nothing enf
   expect(() => admissionFacts(facts, 'facts')).not.toThrow();
 });
 
+it.each([
+  ['a skew', { spec: spec({ topologySpreadConstraints: [{ topologyKey: 'rack', maxSkew: 99_999 }] }) }, 'pod.constraints.spread[0].maxSkew is 99999'],
+  ['a list', { spec: spec({ affinity: { nodeAffinity: { preferredDuringSchedulingIgnoredDuringExecution: Array.from({ length: 17 }, () => ({ weight: 1 })) } } }) }, 'pod.constraints.preferredNodes is an array of 17'],
+])('refuses %s beyond the bounds of the ledger, with facts that it takes', async (_, changes, message) => {
+  const { guards } = admissionFacts(await checkPod(testRequest({ object: testPod(changes) }), testContext()), 'facts');
+  expect(guards).toMatchObject([{ name: 'NotRecordable', message: expect.stringContaining(message) as string }]);
+});
+
 it('says of a pod that it has scheduling gates, once validators take that', async () => {
   const object = testPod({ spec: spec({ schedulingGates: [{ name: 'queue' }] }) });
   const gated = async (protocol?: number) => (await checkPod(testRequest({ object }), testContext(new ScriptedChain(policySet(protocol ? { protocol } : {})))))!.pod!.gated;

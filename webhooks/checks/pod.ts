@@ -16,6 +16,7 @@ import { foreignCluster, identityOf, workloadOf } from './podIdentity.js';
 import { podObjectOf, podOf } from './podObject.js';
 import { relabelGuards } from './podRelabel.js';
 import { sizeGuards } from './podSize.js';
+import { recordable } from './recordable.js';
 
 /** Whoever asks for its placement is not late while it has gates. */
 function withGates(facts: PodFacts | null, { spec }: PodLike, { client }: CheckContext): PodFacts | null {
@@ -28,14 +29,9 @@ async function createdPod(request: AdmissionRequest, context: CheckContext): Pro
   if (!enforcement) return podOutside(request, context, operatorsMarks(request, context));
   const pod = podOf(request);
   const [identity, read] = [await identityOf(request, pod, context), readPod(pod)];
-  return factsOf(request, context, {
-    ...enforcement,
-    object: podObjectOf(request),
-    workload: identity.workload,
-    data: identity.data,
-    pod: withGates(read.pod, pod, context),
-    guards: [...creationGuards(pod), ...sizeGuards(request, context), ...operatorsMarks(request, context), ...foreignCluster(pod, enforcement.cluster), ...identity.guards, ...read.guards],
-  });
+  const guards = [...creationGuards(pod), ...sizeGuards(request, context), ...operatorsMarks(request, context), ...foreignCluster(pod, enforcement.cluster), ...identity.guards, ...read.guards];
+  const question = recordable({ data: identity.data, pod: withGates(read.pod, pod, context), guards });
+  return factsOf(request, context, { ...enforcement, object: podObjectOf(request), workload: identity.workload, ...question });
 }
 
 async function changeGuards(request: AdmissionRequest, context: CheckContext): Promise<Violation[]> {

@@ -183,6 +183,19 @@ describe('checkResource', () => {
     expect(admissionFacts(await checkResource(request, testContext()), 'facts').pod!.constraints!.awayFromPods).toMatchObject([{ namespaces: [request.namespace] }]);
   });
 
+  it('takes a Workload whose pods are a group', async () => {
+    const metadata = { labels: { 'enc.metanode.io/pod-group': 'train' }, annotations: { 'enc.metanode.io/pod-group-size': '2' } };
+    const facts = await checkResource(resourceRequest('Workload', workload({ template: { ...workload().template, metadata } })), testContext());
+    expect(facts).toMatchObject({ guards: [], pod: { constraints: { group: { name: 'train', size: 2 } } } });
+  });
+
+  it('refuses an EncCluster whose name is too long for a label, and a policy that is too large for a transaction', async () => {
+    const request = resourceRequest('EncCluster', clusterSpec);
+    expect((await asked({ ...request, object: { ...request.object, metadata: { name: 'c'.repeat(64) } } }))!.message).toContain('cannot label its pods');
+    const rules = Array.from({ length: 64 }, (_, index) => ({ ...rule, name: `r${index}`, clause: { text: '法'.repeat(1_024), cure: '法'.repeat(512) } }));
+    expect((await asked(resourceRequest('BisoPolicy', { ...sovereigntySpec, rules })))!.message).toContain('more than the ledger takes');
+  });
+
   it('takes members that are null for left out', async () => {
     const nulls = { volumes: null, tolerations: null, initContainers: null, affinity: null, securityContext: null, containers: [{ name: 'a', image: 'i', resources: null, securityContext: null, ports: null }] };
     expect(await asked(resourceRequest('Workload', ofPod(nulls)))).toMatchObject({ decision: 'allow' });

@@ -6,6 +6,7 @@ import { showValue, type FieldError } from '../../api/fieldError.js';
 import type { Agreement, BisoPolicy, Dispute, EncCluster, PolicyException, Proposal, Resource, TrafficRule, Workload } from '../../api/index.js';
 import { ANNOTATIONS, FINALIZER, LABELS, SCHEDULER_NAME, type Kind } from '../../api/labels.js';
 import { ENFORCES_ANNOTATION, enforcesFault } from '../../api/networkEnforces.js';
+import { isLabelValue } from '../../api/validate/labelSyntax.js';
 import { withoutNulls } from '../../api/withoutNulls.js';
 import { verifyAgreementSignatures } from '../../chain/client/agreementSignatures.js';
 import { disputeSignatureErrors } from '../../chain/client/disputeObject.js';
@@ -33,6 +34,7 @@ import type { AdmissionRequest } from '../admission/review.js';
 import { factsOf, type Check, type CheckContext, type Warn } from './check.js';
 import { enforcementOf } from './enforcement.js';
 import { freedNamespaces } from './freedNamespaces.js';
+import { recordable } from './recordable.js';
 
 const fieldGuard = ({ path, value, message, cure }: FieldError): Violation => guard('InvalidField', `${path}: ${showValue(value)} ${message}`, cure);
 
@@ -40,6 +42,17 @@ const objectOf = ({ kind, namespace, name, object, oldObject }: AdmissionRequest
   const metadata = (object ?? oldObject)?.metadata;
   return { kind: kind.kind, namespace, name: name || metadata?.name || `${metadata?.generateName ?? ''}*`, uid: metadata?.uid ?? '', specHash: '' };
 };
+
+const unlabellable = (name: string): FieldError[] => (isLabelValue(name) ? [] : [{ path: 'metadata.name', value: name, message: 'cannot label its pods', cure: 'use a name of at most 63 characters' }]);
+
+/** A transaction has 256 KiB. The schema counts characters, of which each may take four bytes. */
+const MOST_SPEC_BYTES = 255 * 1024;
+const SENT_WHOLE: readonly Kind[] = ['EncCluster', 'Agreement', 'BisoPolicy', 'TrafficRule', 'PolicyException'];
+
+function sizeErrors({ kind, spec }: Resource): FieldError[] {
+  const bytes = SENT_WHOLE.includes(kind) ? Buffer.byteLength(JSON.stringify(spec)) : 0;
+  return bytes > MOST_SPEC_BYTES ? [{ path: 'spec', value: bytes, message: `bytes are more than the ledger takes, ${MOST_SPEC_BYTES}`, cure: 'shorten its texts, or divide it' }] : [];
+}
 
 /** What of an object its kind's meaning forbids, beyond its shape. */
 function meaningErrors(resource: Resource, chainId: string): FieldError[] {
@@ -57,7 +70,7 @@ function meaningErrors(resource: Resource, chainId: string): FieldError[] {
     case 'Dispute':
       return disputeSignatureErrors(chainId, (resource as Dispute).spec);
     case 'EncCluster':
-      return foreignRegions('spec.nodeSelector', (resource as EncCluster).spec.nodeSelector);
+      return [...unlabellable(resource.metadata.name ?? ''), ...foreignRegions('spec.nodeSelector', (resource as EncCluster).spec.nodeSelector)];
     case 'Workload':
       return [];
   }
@@ -127,7 +140,7 @@ async function workloadQuestion(request: AdmissionRequest, context: CheckContext
   const read = readTemplate(pod, await context.limitRanges(request.namespace));
   // It cannot be changed, and its namespace may pass to another cluster.
   const enforcing = request.oldObject ? undefined : enforcement.cluster;
-  return { ...enforcement, data, pod: read.pod, guards: [...workloadGuards(context.client.policySet(), spec, context.now(), enforcing), ...read.guards] };
+  return { ...enforcement, ...recordable({ data, pod: read.pod, guards: [...workloadGuards(context.client.policySet(), spec, context.now(), enforcing), ...read.guards] }) };
 }
 
 /** Fewer pods are never against a policy, least of all when those that run are. */
@@ -140,7 +153,7 @@ function onlyShrinks({ object, oldObject }: AdmissionRequest): boolean {
 async function questionOf(request: AdmissionRequest, context: CheckContext): Promise<Partial<AdmissionFacts>> {
   const resource = request.object as unknown as Resource;
   const shape = validateApplied(resource, (request.oldObject ?? undefined) as unknown as Resource | undefined);
-  const errors = shape.length > 0 ? shape : meaningErrors(resource, context.client.chainId);
+  const errors = shape.length > 0 ? shape : [...meaningErrors(resource, context.client.chainId), ...sizeErrors(resource)];
   if (errors.length > 0) return { guards: errors.map(fieldGuard) };
   if ((resource.kind as Kind) === 'EncCluster') {
     const fault = enforcesFault(request.object?.metadata?.annotations);

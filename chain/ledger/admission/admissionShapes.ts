@@ -54,7 +54,7 @@ const containerFacts = shapeOf<ContainerFacts>()(
   },
 );
 
-const podFacts = shapeOf<PodFacts>()({
+export const podFacts = shapeOf<PodFacts>()({
   labels,
   nodeSelector: labels,
   pinnedRegions: nullable(array(text(1, 63), 0, 16)),

@@ -15,6 +15,7 @@ import { podTemplate } from '../../../operator/workload/podTemplate.js';
 import { operatorsMarks } from '../../../webhooks/checks/operatorsMarks.js';
 import { refusesHostAccess } from '../../../webhooks/checks/outside.js';
 import { UNCHOSEN_SCHEDULERS } from '../../../webhooks/checks/pod.js';
+import { recordable } from '../../../webhooks/checks/recordable.js';
 import { foreignCluster } from '../../../webhooks/checks/podIdentity.js';
 import { CliError } from '../../bpci/cliError.js';
 import { limitRangesIn, priorityOf, type ClusterDefaults } from './clusterDefaults.js';
@@ -147,12 +148,12 @@ function questionOf(manifest: Manifest, given: PodLike, { set, namespace: fallba
   }
   const { spec = {} } = given;
   const priority = priorityOf(spec, defaults);
-  const pod = admitted(manifest, { ...given, spec: { priority: priority ?? 0, ...withLimitRanges(spec, limitRangesIn(namespace, defaults)) } }, cluster);
+  const pod = admitted(manifest, { metadata: { ...given.metadata, namespace }, spec: { priority: priority ?? 0, ...withLimitRanges(spec, limitRangesIn(namespace, defaults)) } }, cluster);
   const read = readPod(pod);
   const { data, guards } = dataFactsFrom(pod);
   const enforcing = set.clusters.length > 0 && known ? cluster : undefined;
   const marks = [...operatorsMarks({ user: 'you', object: given, oldObject: null }, { operatorUser: 'the operator' }), ...(enforcing ? foreignCluster(given, enforcing) : [])];
-  const facts = { ...asked, data, pod: read.pod, guards: [...guardsOf(manifest, set, now, enforcing), ...creationGuards(pod), ...marks, ...guards, ...read.guards] };
+  const facts = { ...asked, ...recordable({ data, pod: read.pod, guards: [...guardsOf(manifest, set, now, enforcing), ...creationGuards(pod), ...marks, ...guards, ...read.guards] }) };
   return { file, object, facts, warnings: [...(priority === undefined ? unknownPriority(set, given) : []), ...unknownUser(set, manifest)] };
 }
 
