@@ -87,6 +87,8 @@ export const ENDPOINTS_ANNOTATION = `${GROUP}/endpoints`;
  * the annotations of a former one and leaves the labels. Not in the template, where it would replace the pods that run without it.
  */
 export const TEMPLATE_MARK = `${GROUP}/template`;
+/** On a Workload's Job, as an annotation: the generation of the Workload that it was made of. */
+export const GENERATION_MARK = `${GROUP}/generation`;
 
 /** A user in group enc.metanode.io:region:EU receives data in the EU: where exec, attach and port-forward carry a pod's data to. */
 export const REGION_GROUP = `${GROUP}:region:`;

@@ -57,7 +57,7 @@ export interface ReplicaSet extends KubeObject {
 export interface Job extends KubeObject {
   metadata: ObjectMeta & { namespace: string };
   spec: { [field: string]: unknown };
-  status?: { ready?: number; conditions?: Partial<Condition>[] };
+  status?: { ready?: number; active?: number; succeeded?: number; failed?: number; conditions?: Partial<Condition>[] };
 }
 
 export interface ResourceType {

@@ -18,7 +18,7 @@ function ofContainer(path: string, container: Members): FieldError[] {
 export function repeatedKeys(path: string, spec: Members): FieldError[] {
   return [
     ...['initContainers', 'containers'].flatMap((list) => listIn(spec, list).flatMap((container, index) => ofContainer(`${path}.${list}[${index}]`, container))),
-    ...duplicateErrors(`${path}.imagePullSecrets`, listIn(spec, 'imagePullSecrets'), 'name', 'name each Secret once'),
+    ...duplicateErrors(`${path}.imagePullSecrets`, listIn(spec, 'imagePullSecrets').map(({ name }) => ({ name: name ?? '' })), 'name', 'name each Secret once'),
     ...duplicateErrors(`${path}.hostAliases`, listIn(spec, 'hostAliases'), 'ip', 'give all its hostnames in one entry'),
   ];
 }

@@ -23,6 +23,7 @@ const fields = {
 };
 const committed = (changes: object = {}) =>
   ({ ...fields, attestationProof: null, blsPublicKey: 'key', blsProofOfPossession: 'p', commitmentSignature: 's', ...changes }) as NodeCommitment;
+const DEVICES = Array.from({ length: 64 }, (_, index) => `b.io/d${index}`);
 const options = { networkBandwidth: 1_000, publicKey: 'key' };
 
 describe('decide', () => {
@@ -32,6 +33,8 @@ describe('decide', () => {
     ['not committed', node(allocatable), undefined, { commit: fields }],
     ['committed so', node(allocatable), committed(), { quiet: 'it is committed so' }],
     ['has less memory now', node({ ...allocatable, memory: '4Gi' }), committed(), { commit: { ...fields, memoryBytes: 4 * 2 ** 30 } }],
+    ['has more than the ledger counts', node({ ...allocatable, pods: '1M', 'ephemeral-storage': '2Pi' }), undefined, { commit: { ...fields, pods: 100_000, storageBytes: 2 ** 50 } }],
+    ['has more kinds of devices than it counts', node({ ...allocatable, 'a.io/new': '1', ...Object.fromEntries(DEVICES.map((name) => [name, '1'])) }), committed({ extended: Object.fromEntries(DEVICES.map((name) => [name, 1])) }), { quiet: 'it is committed so' }],
     ['moved', node(allocatable), committed({ region: 'US' }), { commit: fields }],
     ['has a new key', node(allocatable), committed({ blsPublicKey: 'old' }), { commit: fields }],
     [

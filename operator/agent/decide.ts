@@ -3,17 +3,22 @@ import { isDeepStrictEqual } from 'node:util';
 import { PLACE_LABELS } from '../../api/labels.js';
 import type { NodeCommitmentFields } from '../../chain/client/nodeCommitment.js';
 import type { NodeCommitment } from '../../chain/types.js';
-import { parseQuantity } from '../../policy/pod/quantity.js';
+import { byText } from '../../policy/compiledPolicySet.js';
 import type { Node } from '../../kube/kubeObject.js';
+import { amountOf, capacityOf } from '../node/capacityOf.js';
 import type { NodePlace } from './config.js';
 
 /** All that is committed but the proof of where. */
 type Resources = Omit<NodeCommitmentFields, 'attestationProof'>;
 
-/** Devices and huge pages: what plugins and the kernel offer besides, none that is zero. Throws QuantityError. */
-function extendedOf(others: Record<string, string>): Pick<Resources, 'extended'> {
-  const amounts = Object.entries(others).map(([name, amount]): [string, number] => [name, parseQuantity(amount, 0)]);
-  const some = amounts.filter(([, amount]) => amount > 0);
+/** That the ledger takes of a node. */
+const MOST_EXTENDED = 64;
+
+/** Devices and huge pages: what plugins and the kernel offer besides, none that is zero. Of too many, those that pods may hold come first. Throws QuantityError. */
+function extendedOf(others: Record<string, string>, committed: Readonly<Record<string, number>> = {}): Pick<Resources, 'extended'> {
+  const amounts = Object.entries(others).map(([name, amount]): [string, number] => [name, amountOf(amount)]);
+  const isNew = (name: string) => Number(!Object.hasOwn(committed, name));
+  const some = amounts.filter(([, amount]) => amount > 0).toSorted(([a], [b]) => isNew(a) - isNew(b) || byText(a, b)).slice(0, MOST_EXTENDED);
   return some.length === 0 ? {} : { extended: Object.fromEntries(some) };
 }
 
@@ -27,20 +32,11 @@ export interface DecideOptions {
 }
 
 /** Undefined while the node has not stated what it can give. Throws QuantityError. */
-function commitmentOf({ status }: Node, { name, region, zone }: NodePlace, { networkBandwidth, keepBack = '' }: DecideOptions): Resources | undefined {
-  const { cpu, memory, pods, 'ephemeral-storage': storage = '0', [keepBack]: _kept, ...others } = status?.allocatable ?? {};
-  if (cpu === undefined || memory === undefined || pods === undefined) return undefined;
-  return {
-    name,
-    region,
-    zone,
-    cpuMillis: parseQuantity(cpu, 3),
-    memoryBytes: parseQuantity(memory, 0),
-    storageBytes: parseQuantity(storage, 0),
-    networkBandwidth,
-    pods: parseQuantity(pods, 0),
-    ...extendedOf(others),
-  };
+function commitmentOf(node: Node, { name, region, zone }: NodePlace, committed: NodeCommitment | undefined, { networkBandwidth, keepBack = '' }: DecideOptions): Resources | undefined {
+  const capacity = capacityOf(node);
+  if (!capacity) return undefined;
+  const { others: { [keepBack]: _kept, ...others }, ...amounts } = capacity;
+  return { name, region, zone, ...amounts, networkBandwidth, ...extendedOf(others, committed?.extended) };
 }
 
 function fieldsOf({
@@ -57,7 +53,7 @@ export type AgentDecision = { commit: Resources } | { quiet: string };
 
 export function decide(node: Node | undefined, place: NodePlace, committed: NodeCommitment | undefined, options: DecideOptions): AgentDecision {
   if (!node) return { quiet: 'the node is not in the cluster' };
-  const wanted = commitmentOf(node, place, options);
+  const wanted = commitmentOf(node, place, committed, options);
   if (!wanted) return { quiet: 'the node has not stated its allocatable resources yet' };
   const same = committed && committed.blsPublicKey === options.publicKey && isDeepStrictEqual(fieldsOf(committed), wanted);
   return same && !options.again ? { quiet: 'it is committed so' } : { commit: wanted };

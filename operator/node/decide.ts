@@ -3,8 +3,9 @@ import { isDeepStrictEqual } from 'node:util';
 import type { NodeRecord, Payloads } from '../../chain/types.js';
 import { isLabelKey, isLabelValue } from '../../api/validate/labelSyntax.js';
 import { LABELS } from '../../api/labels.js';
-import { parseQuantity, QuantityError } from '../../policy/pod/quantity.js';
+import { QuantityError } from '../../policy/pod/quantity.js';
 import type { Node, Pod } from '../../kube/kubeObject.js';
+import { amountOf, capacityOf } from './capacityOf.js';
 import { heldByOthers } from './heldByOthers.js';
 import { heardLabels } from './placeLabels.js';
 
@@ -17,18 +18,12 @@ const MAX_TAINTS = 64;
 const EFFECTS: readonly string[] = ['NoSchedule', 'PreferNoSchedule', 'NoExecute'];
 
 /** What the node's status says that it can give; undefined while it does not, or not in a way that can be read. */
-function allocatableOf({ status }: Node, devices?: readonly string[]): NodeReport['allocatable'] {
-  const { cpu, memory, pods, 'ephemeral-storage': storage = '0', ...others } = status?.allocatable ?? {};
-  if (cpu === undefined || memory === undefined || pods === undefined) return undefined;
+function allocatableOf(node: Node, devices?: readonly string[]): NodeReport['allocatable'] {
   try {
-    const extended = devices?.map((name): [string, number] => [name, parseQuantity(others[name] ?? '0', 0)]);
-    return {
-      cpuMillis: parseQuantity(cpu, 3),
-      memoryBytes: parseQuantity(memory, 0),
-      storageBytes: parseQuantity(storage, 0),
-      pods: parseQuantity(pods, 0),
-      ...(extended ? { extended: Object.fromEntries(extended) } : {}),
-    };
+    const capacity = capacityOf(node);
+    if (!capacity) return undefined;
+    const { others, ...amounts } = capacity;
+    return devices ? { ...amounts, extended: Object.fromEntries(devices.map((name) => [name, amountOf(others[name] ?? '0')])) } : amounts;
   } catch (error) {
     if (error instanceof QuantityError) return undefined;
     throw error;
@@ -48,11 +43,14 @@ export const closes = (record: NodeRecord, { ready, taints }: NodeReport): boole
 const WELL_KNOWN = /^((node|topology|node-role)\.)?kubernetes\.io\/|^enc\.metanode\.io/;
 const firstKept = ([a]: [string, string], [b]: [string, string]) => Number(WELL_KNOWN.test(b)) - Number(WELL_KNOWN.test(a)) || (a < b ? -1 : 1);
 
+/** Not the host name that the ledger gives a node without one, where that is too long for a label. */
+const validLabels = (labels: Readonly<Record<string, string>> = {}) => Object.entries(labels).filter(([key, value]) => isLabelKey(key) && isLabelValue(value));
+
 /** What the Node says by itself; `devices`: extended resources that are asked for. */
 export function reportOf(node: Node, devices?: readonly string[]): NodeReport {
   const { metadata, status } = node;
   const allocatable = allocatableOf(node, devices);
-  const labels = Object.entries(metadata.labels ?? {}).filter(([key, value]) => isLabelKey(key) && isLabelValue(value));
+  const labels = validLabels(metadata.labels);
   return {
     name: metadata.name,
     ready: metadata.deletionTimestamp === undefined && status?.conditions?.find(({ type }) => type === 'Ready')?.status === 'True',
@@ -91,7 +89,7 @@ export function decide(name: string, node: Node | undefined, record: NodeRecord 
   const said = node && reportOf(node, devices);
   const report: NodeReport = said
     ? { ...said, ready: said.ready && !isDoubted, labels: heardLabels(said.labels, record), ...(pods ? { others: heldByOthers(pods, devices!) } : {}) }
-    : { name, ready: false, labels: record.labels, taints: record.taints };
+    : { name, ready: false, labels: Object.fromEntries(validLabels(record.labels)), taints: record.taints };
   const isSame = record.ready === report.ready && isDeepStrictEqual(record.labels, overruled(record, report.labels)) && isDeepStrictEqual(record.taints, report.taints);
   const canWait = isSame && isKnown(report.allocatable, record.measured);
   return canWait && isKnown(report.others, record.others) ? { quiet: 'the ledger knows the node so' } : { report, canWait };

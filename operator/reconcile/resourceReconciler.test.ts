@@ -57,4 +57,6 @@ it('a Workload without ready pods says in its status why a pass failed, and one 
   object.status = { state: 'Running', observedGeneration: 1, readyReplicas: 1, message: 'placed by consensus' };
   await reconciler.showFailure('w', error, 1);
   expect(Object.keys(written.at(-1)!.status)).toEqual(['conditions']);
+  await reconciler.showFailure('w', { code: 'Invalid', message: `${'x'.repeat(40_000)}; the cure` }, 1);
+  expect(JSON.stringify(written.at(-1)!.status)).toMatch(/"message":"x{600,700}…x{200,250}; the cure"/);
 });

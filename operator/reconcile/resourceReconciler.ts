@@ -58,6 +58,9 @@ const CONFLICTS_SHOWN_FROM = 3;
 const REASON_BYTES = 1_024;
 const ACTION_BYTES = 512;
 
+/** Kubernetes quotes whole templates in its refusals, and takes no status with so much. The cure is at the end. */
+const shortened = (message: string): string => (message.length <= 1_000 ? message : cutText(message, 700) + cutText(message.slice(-250), 1_000));
+
 export class ResourceReconciler<R extends Resource, Seen> implements Reconciler {
   readonly #memory = boundedCache<Memory>(20_000);
   readonly #writer: StatusWriter;
@@ -140,7 +143,8 @@ export class ResourceReconciler<R extends Resource, Seen> implements Reconciler 
     else if (results.length > 0) this.refusals.forget(key);
   }
 
-  async showFailure(key: string, { code, message }: { code: string; message: string }, failures: number): Promise<void> {
+  async showFailure(key: string, { code, message: whole }: { code: string; message: string }, failures: number): Promise<void> {
+    const message = shortened(whole);
     const object = this.informer.get(key);
     if (!object || (code === 'Conflict' && failures < CONFLICTS_SHOWN_FROM)) return;
     const failed: ConditionInput = { type: 'Synced', status: 'False', reason: code, message };

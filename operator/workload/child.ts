@@ -1,16 +1,19 @@
 // The Deployment or Job that a Workload owns, as the operator wants it.
 import type { Workload } from '../../api/index.js';
-import { API_VERSION, LABELS, TEMPLATE_MARK } from '../../api/labels.js';
+import { API_VERSION, GENERATION_MARK, LABELS, TEMPLATE_MARK } from '../../api/labels.js';
 import { RESOURCES, type KubeObject, type ResourceType } from '../../kube/kubeObject.js';
 import { hashOfTemplate, podTemplate } from './podTemplate.js';
 
 /** Tries of a Job's pods before it fails. */
 const BACKOFF_LIMIT = 3;
 
+/** The first new pods of a group would wait for the others, which wait for them to be ready. */
+const ALL_AT_ONCE = { strategy: { type: 'RollingUpdate', rollingUpdate: { maxSurge: '100%' } } };
+
 export const childResource = ({ spec }: Workload): ResourceType => RESOURCES[spec.kind];
 
 export function wantedChild(workload: Workload): KubeObject & { spec: Record<string, unknown> } {
-  const { name, namespace, uid = '' } = workload.metadata;
+  const { name, namespace, uid = '', generation = 0 } = workload.metadata;
   const { kind, replicas } = workload.spec;
   const template = podTemplate(workload);
   const mark = kind === 'Deployment' ? { [TEMPLATE_MARK]: hashOfTemplate(template).slice(0, 16) } : undefined;
@@ -21,12 +24,12 @@ export function wantedChild(workload: Workload): KubeObject & { spec: Record<str
       name,
       namespace,
       labels: { [LABELS.workload]: name, ...mark },
-      ...(mark && { annotations: mark }),
+      annotations: mark ?? { [GENERATION_MARK]: String(generation) },
       ownerReferences: [{ apiVersion: API_VERSION, kind: 'Workload', name, uid, controller: true, blockOwnerDeletion: true }],
     },
     spec:
       kind === 'Deployment'
-        ? { replicas, paused: false, selector: { matchLabels: { [LABELS.workload]: name } }, template }
+        ? { replicas, paused: false, selector: { matchLabels: { [LABELS.workload]: name } }, template, ...(LABELS.podGroup in template.metadata.labels && ALL_AT_ONCE) }
         : { parallelism: replicas, completions: replicas, backoffLimit: BACKOFF_LIMIT, template },
   };
 }

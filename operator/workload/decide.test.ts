@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { FINALIZER, RUNTIME_LABELS } from '../../api/labels.js';
+import { FINALIZER, GENERATION_MARK, RUNTIME_LABELS } from '../../api/labels.js';
 import { sample } from '../../api/testing/samples.js';
 import type { WorkloadState } from '../../chain/types.js';
 import type { Verdict } from '../../policy/types.js';
@@ -63,6 +63,17 @@ const ready = pod([{ type: 'Ready', status: 'True' }]);
 const done = [{ type: 'Complete', status: 'True' }];
 
 describe('plan', () => {
+  it.each<[string, string, object, Pod[], string]>([
+    ['of an earlier generation that has had no pod', '0', {}, [], 'delete'],
+    ['that has one', '0', {}, [ready], 'apply'],
+    ['that had one', '0', { failed: 1 }, [], 'apply'],
+    ['of this generation', '1', {}, [], 'apply'],
+  ])('a Job %s', (_, generation, status, pods, step) => {
+    const one = seen({ kind: 'Job', child: 'drifted', pods });
+    Object.assign(one.child!, { status, metadata: { ...one.child!.metadata, annotations: { [GENERATION_MARK]: generation } } });
+    expect(plan(one).steps).toMatchObject([{ do: step }]);
+  });
+
   it.each<[string, Case, string[]]>([
     ['registered first, then made', { onLedger: false }, ['workload.put', 'apply']],
     ['registered: made', {}, ['apply']],

@@ -1,5 +1,7 @@
 // Decides what a Workload needs: its registration, then its Deployment or Job; on deletion its pods gone, then its record (agreement 1.3).
+import { GENERATION_MARK } from '../../api/labels.js';
 import type { WorkloadState } from '../../chain/types.js';
+import type { Job } from '../../kube/kubeObject.js';
 import { hasFinalizer } from '../runtime/finalizers.js';
 import { othersOwn } from '../reconcile/carryOut.js';
 import { quiet, transaction, type Plan, type Step } from '../reconcile/plan.js';
@@ -53,10 +55,20 @@ function planDeletion(seen: SeenWorkload): Plan | undefined {
   return pods.length > 0 ? quiet(waitsFor(seen), LOOK_AGAIN_MS) : undefined;
 }
 
+/** A Job cannot be changed: one that has had no pod, for a fault that was corrected since, is made anew. */
+function isStillborn({ object, child, pods }: SeenWorkload): boolean {
+  const madeOf = child?.metadata.annotations?.[GENERATION_MARK];
+  if (object.spec.kind !== 'Job' || madeOf === undefined || madeOf === String(object.metadata.generation)) return false;
+  const { active, succeeded, failed } = (child as Job).status ?? {};
+  return pods.length === 0 && !active && !succeeded && !failed;
+}
+
 /** A Job that has ended does not run again because somebody tidies it away. */
-function applying({ object, record, child, childIsApplied }: SeenWorkload): Step[] {
+function applying(seen: SeenWorkload): Step[] {
+  const { object, record, child, childIsApplied } = seen;
   const isOver = object.spec.kind === 'Job' && isInSync(object, record) && ENDED.includes(record!.state);
-  return childIsApplied || isOver ? [] : [{ do: 'apply', resource: childResource(object), object: wantedChild(object), live: child }];
+  if (childIsApplied || isOver) return [];
+  return [isStillborn(seen) ? { do: 'delete', resource: childResource(object), object: child! } : { do: 'apply', resource: childResource(object), object: wantedChild(object), live: child }];
 }
 
 export function plan(seen: SeenWorkload): Plan {

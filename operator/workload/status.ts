@@ -2,6 +2,7 @@
 import type { ConditionInput } from '../../api/conditions.js';
 import type { Workload } from '../../api/index.js';
 import { LABELS, RUNTIME_LABELS } from '../../api/labels.js';
+import { cutText } from '../../receipts/write/buildStatement.js';
 import { othersOwn } from '../reconcile/carryOut.js';
 import { registrationConditions } from '../reconcile/registration.js';
 import type { StatusPart } from '../reconcile/resourceReconciler.js';
@@ -73,7 +74,7 @@ function readiness(seen: SeenWorkload, ready: number): ConditionInput {
   if (record?.state === 'Failed' || record?.state === 'Slashed')
     return { type: 'Ready', status: 'False', reason: record.state, message: record.reason };
   const reason = whyNotReady(seen, ready);
-  return { type: 'Ready', status: reason ? 'False' : 'True', reason: reason ?? 'Running', message: message(seen).slice(0, MAX_MESSAGE) };
+  return { type: 'Ready', status: reason ? 'False' : 'True', reason: reason ?? 'Running', message: cutText(message(seen), MAX_MESSAGE) };
 }
 
 export function status(seen: SeenWorkload): StatusPart<Workload> {
@@ -85,7 +86,7 @@ export function status(seen: SeenWorkload): StatusPart<Workload> {
   return {
     state: record?.uid === object.metadata.uid ? record!.state : 'Pending',
     ...(preview ? { light: preview.light } : {}),
-    message: message(seen).slice(0, MAX_MESSAGE),
+    message: cutText(message(seen), MAX_MESSAGE),
     replicas: counted.length,
     selector: `${LABELS.workload}=${object.metadata.name}`,
     readyReplicas,
@@ -97,4 +98,4 @@ export function status(seen: SeenWorkload): StatusPart<Workload> {
 
 /** Where no pod is ready, or none of this generation, the failure is why. */
 export const failure = ({ state = 'Pending', readyReplicas = 0, observedGeneration }: Partial<NonNullable<Workload['status']>>, text: string, { metadata }: Workload): Partial<NonNullable<Workload['status']>> =>
-  readyReplicas > 0 && observedGeneration === metadata.generation ? {} : { state, message: text.slice(0, MAX_MESSAGE) };
+  readyReplicas > 0 && observedGeneration === metadata.generation ? {} : { state, message: cutText(text, MAX_MESSAGE) };

@@ -17,8 +17,8 @@ export class QuantityError extends Error {
   }
 }
 
-/** `text` × 10^scale as a whole number, rounded up: scale 3 gives millicores, 0 bytes. Throws QuantityError on malformed, negative or too large ones. */
-export function parseQuantity(text: string | number, scale: 0 | 3): number {
+/** `text` × 10^scale as a whole number, rounded up: scale 3 gives millicores, 0 bytes. Throws QuantityError on malformed, negative or too large ones; with `most`, a larger one is that instead. */
+export function parseQuantity(text: string | number, scale: 0 | 3, most?: number): number {
   const value = String(text);
   const parts = value.length <= LONGEST ? QUANTITY.exec(value) : null;
   const [, sign, whole = '', fraction = '', , exponentText, suffix = ''] = parts ?? [];
@@ -29,6 +29,7 @@ export function parseQuantity(text: string | number, scale: 0 | 3): number {
   if (exponent >= 0) numerator *= base ** BigInt(exponent);
   else denominator *= base ** BigInt(-exponent);
   const result = (numerator + denominator - 1n) / denominator;
-  if (result > BigInt(LARGEST_QUANTITY)) throw new QuantityError(value);
-  return Number(result);
+  if (result <= BigInt(most ?? LARGEST_QUANTITY)) return Number(result);
+  if (most === undefined) throw new QuantityError(value);
+  return most;
 }
