@@ -11,6 +11,8 @@ const STOP_WITHIN_MS = 6_000;
 
 interface Node {
   start(): Promise<void>;
+  /** Cuts short a start that takes long. */
+  interrupt?(): void;
   stop(): Promise<void>;
 }
 
@@ -43,8 +45,11 @@ async function run(logger: Logger, make: (fatal: (error: NodeError) => void, res
   let failure: NodeError | undefined;
   let force: NodeJS.Timeout | undefined;
   const hurry = () => (force ??= setTimeout(() => process.exit(failure?.exitCode ?? 1), STOP_WITHIN_MS));
-  // A start may take long, for a snapshot.
-  void ended.then(hurry);
+  void ended.then((reason) => {
+    failure ??= reason;
+    node.interrupt?.();
+    hurry();
+  });
   try {
     await begin();
     failure = await ended;

@@ -124,7 +124,9 @@ export class Relay {
       this.#chain = await ChainState.open(blocks, genesis, changes);
     };
     await open();
-    if (hasHistory(this.#chain.store, snapshotSyncAbove) || !(await this.#install(this.#chain.height + snapshotSyncAbove, { fewerThan: this.#enough, until: Date.now() + ALONE_MS }))) return;
+    // The set may have grown since the last one that is known here.
+    const alone = { fewerThan: Math.min(Math.max(2, this.#enough), this.#pool.endpoints.length), until: Date.now() + ALONE_MS };
+    if (hasHistory(this.#chain.store, snapshotSyncAbove) || !(await this.#install(this.#chain.height + snapshotSyncAbove, alone))) return;
     await this.#chain.store.close();
     await open();
   }
@@ -159,8 +161,13 @@ export class Relay {
     return !hasHistory(store, this.config.snapshotSyncAbove ?? DEFAULT_KEEP.snapshotSyncAbove) || Date.now() - this.#stood.since >= STUCK_MS;
   }
 
-  async stop(): Promise<void> {
+  /** A start that is fetching a snapshot ends soon. */
+  interrupt(): void {
     this.#stopped.abort();
+  }
+
+  async stop(): Promise<void> {
+    this.interrupt();
     this.#current?.abort.abort();
     await Promise.all(this.#servers.map(closeServer));
     await this.#running;
@@ -198,12 +205,12 @@ export class Relay {
     throw new ChainError('BadConfiguration', `it has another genesis than the chain in ${dataDir}; ${cure}`);
   }
 
-  /** What one that is honest says at least, as far as so many answer. Rejects with TransportError when nobody does. */
-  async #heightOfOthers(): Promise<number> {
+  /** `sure`: what one that is honest says at least, as far as so many answer. Rejects with TransportError when nobody does. */
+  async #heightOfOthers(): Promise<{ sure: number; highest: number }> {
     const ask = async ({ transport }: Endpoint) => statusAnswer((await transport.request({ path: '/v1/status', timeoutMs: DEFAULT_TIMING.requestMs, signal: this.#stopped.signal })).body, 'status').height;
     const heights = (await Promise.allSettled(this.#pool.endpoints.map(ask))).flatMap((answer) => (answer.status === 'fulfilled' ? answer.value : []));
     if (heights.length === 0) throw new TransportError('Unreachable', 'none of the validators says how high it is');
-    return heights.toSorted((a, b) => b - a)[Math.min(this.#enough, heights.length) - 1]!;
+    return { sure: heights.toSorted((a, b) => b - a)[Math.min(this.#enough, heights.length) - 1]!, highest: Math.max(...heights) };
   }
 
   async #run(): Promise<void> {
@@ -216,7 +223,7 @@ export class Relay {
       try {
         if (sayPruned >= this.#enough && this.#givesUpOnNext() && (await this.#install(this.#chain.height))) return this.hooks.restart();
         if (this.#aim === undefined) await this.#mustHaveSameGenesis(endpoint);
-        this.#aim ??= await this.#heightOfOthers();
+        this.#aim ??= (await this.#heightOfOthers()).sure;
         await this.#follow(endpoint);
         sayPruned = 0;
         pauseMs = DEFAULT_TIMING.retryMs;
@@ -233,16 +240,16 @@ export class Relay {
     }
   }
 
-  /** Leaves a source that gives too few blocks. The others are asked only while the last block here is old. */
+  /** Leaves a source that gives too few blocks. The others are asked only while the last block here is old. For that, one of them is believed: its lie costs a new connection. */
   async #watchPace(): Promise<void> {
     const everyMs = patienceMs(this.config.genesis.consensus.blockTimeMs) + HOLD_MS;
-    let before: Look | undefined;
+    let before: Partial<Record<'sure' | 'highest', Look>> = {};
     while (await sleep(everyMs, true, { signal: this.#stopped.signal }).catch(() => false)) {
       const others = Date.now() - this.#chain.header.timestamp > everyMs ? await this.#heightOfOthers().catch(() => undefined) : undefined;
-      const now = others === undefined ? undefined : { own: this.#chain.height, others };
-      const pace = keepingUp(before, now);
-      this.#isBehind = pace !== 'in step';
-      if (pace === 'slow') this.#current?.abort.abort(`the others have block ${others}, and this relay hardly gains on them with it`);
+      const own = this.#chain.height;
+      const now = others ? { sure: { own, others: others.sure }, highest: { own, others: others.highest } } : {};
+      this.#isBehind = keepingUp(before.sure, now.sure) !== 'in step';
+      if (keepingUp(before.highest, now.highest) === 'slow') this.#current?.abort.abort(`block ${others!.highest} is said to be there, and this relay hardly gains on it`);
       before = now;
     }
   }

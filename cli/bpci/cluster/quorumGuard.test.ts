@@ -46,7 +46,8 @@ it.each<[string, (Standing | undefined)[], RegExp]>([
 
 it.each<[string, (Standing | undefined)[], string[]]>([
   ['are members', [undefined, standing(7, 7)], ['v-4', 'v-5', 'v-6']],
-  ['are there, for the others vote no more as it is', [standing(5, 7)], ['v-4']],
+  ['are only away for now', [standing(5, 7)], ['v-4', 'v-5', 'v-6']],
+  ['have a new key', [standing(5, 5, { validators: [{ ...standing(5, 5).validators[4]!, address: 'v-4-1a2b3c4d' }] })], ['v-4']],
   ['were not removed, whatever one that is behind believes', [standing(7, 7, { height: 2 }), standing(5, 5)], ['v-4']],
   ['somebody tells of', [undefined], []],
 ])('of pods that are to end, those vote that %s', (_, all, voters) => expect(votersAmong(['v-4', 'v-5', 'v-6'], all)).toEqual(voters));
