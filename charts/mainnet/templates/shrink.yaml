@@ -1,6 +1,9 @@
 {{- $name := include "mainnet.name" . }}
 {{- $replicas := int .Values.validators.replicas }}
-{{- $running := dig "spec" "replicas" 0 (lookup "apps/v1" "StatefulSet" .Release.Namespace (printf "%s-validator" $name)) }}
+{{- /* Not by the StatefulSet, which is deleted for larger volumes. Validators outside have keys. */}}
+{{- $settings := dig "data" "settings.json" "{}" (lookup "v1" "ConfigMap" .Release.Namespace (printf "%s-settings" $name)) | fromJson }}
+{{- $running := 0 }}
+{{- range $settings.validators }}{{- if not .keys }}{{- $running = add1 $running }}{{- end }}{{- end }}
 {{- /* Version 0.1.0 has no account for the Job. */}}
 {{- $lowers := and (gt (int $running) $replicas) (lookup "v1" "ServiceAccount" .Release.Namespace (printf "%s-rollout" $name)) }}
 # Before there are fewer validators' pods: none of those that would end may still vote. A rollback runs the hooks of the revision that it goes back to, so each has this one.

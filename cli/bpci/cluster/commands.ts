@@ -8,9 +8,10 @@ import { openHome, type MemberKind } from './home.js';
 import { join, takeGenesis } from './join.js';
 import { leave } from './leave.js';
 import { publishedGenesis, type Place } from './publication.js';
-import { standingsIn, votersAmong } from './quorumGuard.js';
+import { standingsIn } from './quorumGuard.js';
 import { rollOut } from './rollout.js';
 import { readSettings } from './settings.js';
+import { mayShrink } from './shrink.js';
 import { untilAnswered } from './untilAnswered.js';
 
 interface CeremonyFlags {
@@ -93,13 +94,10 @@ export function addClusterCommands(program: Command, print: (line: string) => vo
   command('shrink', "before there are fewer validators' pods: fail if one that would end still votes")
     .requiredOption('--settings <file>', 'settings.json of the chart, as it is before')
     .requiredOption('--replicas <count>', 'how many pods stay', count)
-    .action(async (flags: { settings: string; replicas: number }) => {
+    .option('--timeout <seconds>', 'how long to wait for a validator to answer', seconds, 30_000)
+    .action(async (flags: { settings: string; replicas: number; timeout: number }) => {
       const settings = readSettings(flags.settings);
-      const pods = endpointsOf(settings).map(({ name }) => name);
-      const ending = pods.slice(flags.replicas);
-      const voters = ending.length === 0 ? [] : votersAmong(ending, await Promise.all(pods.map(standingsIn(settings))));
-      if (voters.length > 0) throw new CliError(`validators.replicas would be ${flags.replicas}, which ends pods that still vote: ${voters.join(', ')}. Nothing was changed. Keep it at ${pods.length}, or remove them from the set first (docs/operations/scale-validators.md#remove). After a rollback that failed so, see docs/operations/README.md#roll-back`, 2);
-      print('no pod that is known to vote ends');
+      await mayShrink(endpointsOf(settings).map(({ name }) => name), flags.replicas, { standingOf: standingsIn(settings), timeoutMs: flags.timeout, print });
     });
   command('leave', 'before an uninstallation: remove the webhook configurations, and finalizers that nobody will serve')
     .option('--binding <name>', 'ClusterRoleBinding of the operator or the webhooks, taken away first; repeat', (name: string, all: string[] = []) => [...all, name])

@@ -35,7 +35,7 @@ export function beforeReplacing(pod: string, standing: Standing | undefined): st
   return `a quorum without ${pod}: ${whoIsMissing(standing)}. ${BRING_BACK}. Or delete the pod yourself, and the chain halts until it is back`;
 }
 
-/** Of pods that are to end, those that are members, by the validator with the latest block. None where nobody answers: the change may be their cure. */
+/** Of pods that are to end, those that are members, by the validator with the latest block. */
 export function votersAmong(ending: readonly string[], standings: readonly (Standing | undefined)[]): string[] {
   const [latest] = standings.filter((standing) => standing !== undefined).toSorted((a, b) => b.height - a.height);
   // One that has made a new key has the start of it behind its pod's name (home.ts).
