@@ -209,6 +209,10 @@ describe('an upgrade', () => {
     expect([...(await upgrade()).stdout.matchAll(/storage: ([\d.]+Gi)/g)].map(([, size]) => size)).toEqual(['64Gi', '1.5Gi']);
   });
 
+  it.each([[3, 'pre-rollback,pre-upgrade'], [4, 'pre-rollback'], [5, 'pre-rollback']])('from four validators to %d asks who still votes at %s', async (replicas, hooks) => {
+    expect((await upgrade('--set', `validators.replicas=${replicas}`)).stdout).toMatch(new RegExp(`name: mainnet-shrink\n.*?helm.sh/hook: ${hooks}\n`, 's'));
+  });
+
   it('to another port of the webhooks leaves the one open that replicas listen on until they are replaced', async () => {
     const { stdout } = await upgrade('--set', 'validators.storage.size=1.5Gi,ports.webhooks=21444');
     expect(stdout).toMatch(/port: 21444 }\n +- { protocol: TCP, port: 10250 }/);
