@@ -60,6 +60,12 @@ const sinceOf = ({ metadata }: Pod): number => Date.parse(metadata.annotations?.
 /** The leader that began it may have been some seconds ahead. */
 const isLate = (moved: Pod, now: number) => !(Math.abs(now - sinceOf(moved)) < MOVED_WITHIN_MS);
 
+/** One that serves, and that its ReplicaSet has made since the move began. */
+function inPlaceOf(moved: Pod, own: readonly Pod[]): Pod | undefined {
+  const before = new Set(beforeOf(moved));
+  return own.find((one) => isServing(one) && !before.has(one.metadata.uid));
+}
+
 /** Cut off, it serves nobody, and its anti-affinity may close the only zone that is left for the pod in its place. */
 const isInTheWay = (moved: Pod, own: readonly Pod[]): boolean =>
   isCut(moved) && Boolean((moved.spec as PodSpecLike).affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.length) && own.some((one) => stays(one) && one.spec.nodeName === undefined);
@@ -77,8 +83,7 @@ function moving(controller: string, seen: Seen): Step {
   if (!isViolating(judgement) && isCut(pod)) return { do: 'restore' };
   const { own, underWay } = podsOf(controller, neighbours);
   const serving = own.filter(isServing);
-  const before = new Set(beforeOf(pod));
-  const replacedBy = serving.find(({ metadata }) => !before.has(metadata.uid));
+  const replacedBy = inPlaceOf(pod, own);
   const later = underWay.length - 1 - underWay.findIndex(({ metadata }) => metadata.uid === pod.metadata.uid);
   // Where one of the others has stopped serving, those that serve are never enough.
   const isReplaced = replacedBy !== undefined && (isLate(pod, now) || pod.metadata.annotations?.[BESIDE_ANNOTATION] === undefined);
@@ -113,7 +118,7 @@ function migrate(seen: Seen): Step {
   if (owner?.kind !== 'ReplicaSet' || TEMPLATE_HASHES.every((label) => pod.metadata.labels?.[label] === undefined)) return instead;
   const { own, underWay } = podsOf(owner.uid, neighbours);
   // Nothing serves in that one's place: this one would wait for its turn as long, and may not go on meanwhile either. One that is allowed again is never cut off.
-  const isStuck = underWay.some((one) => isCut(one) || isLate(one, now));
+  const isStuck = underWay.some((one) => isCut(one) || (isLate(one, now) && !inPlaceOf(one, own)));
   if (isStuck && instead.do !== 'nothing') return instead;
   const isBeside = underWay.length > 0;
   if (isStuck || (isBeside && !mayJoin({ own, underWay }))) return { do: 'nothing', why: 'other pods of its ReplicaSet are being moved', againMs: NEXT_TURN_MS };

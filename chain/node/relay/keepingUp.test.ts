@@ -1,13 +1,17 @@
 import { expect, it } from 'vitest';
-import { keepingUp } from './keepingUp.js';
+import { keepingUp, type Look } from './keepingUp.js';
+
+const look = (own: number, sure: number, highest = sure): Look => ({ own, sure, highest });
 
 it.each([
-  ['has what the others had', [90, 100], [100, 110], 'in step'],
-  ['stands with a halted chain', [100, 100], [100, 100], 'in step'],
-  ['was told too great a height once', [100, 9_000], [105, 105], 'in step'],
-  ['gains on them', [0, 9_000], [900, 9_010], 'catching up'],
-  ['falls behind', [90, 100], [92, 110], 'slow'],
-  ['is kept at a distance', [0, 9_000], [11, 9_010], 'slow'],
-] as const)('a relay that %s', (_, [own, others], [ownNow, othersNow], pace) => expect(keepingUp({ own, others }, { own: ownNow, others: othersNow })).toBe(pace));
-
-it('needs two looks', () => expect([keepingUp(undefined, { own: 0, others: 9 }), keepingUp({ own: 0, others: 9 }, undefined)]).toEqual(['in step', 'in step']));
+  ['has what the others had', look(90, 100), look(100, 110), false, false],
+  ['stands with a halted chain', look(100, 100), look(100, 100), false, false],
+  ['was told too great a height once', look(100, 9_000), look(105, 105), false, false],
+  ['has looked once', undefined, look(0, 9), false, false],
+  ['has a recent block', look(0, 9), undefined, false, false],
+  ['gains on them', look(0, 9_000), look(900, 9_010), true, false],
+  ['falls behind', look(90, 100), look(92, 110), true, true],
+  ['is kept at a distance', look(0, 9_000), look(11, 9_010), true, true],
+  ['falls behind with one that claims to be low', look(90, 1, 100), look(92, 1, 110), false, true],
+  ['falls behind with one that claims to be high', look(90, 100, 1e9), look(92, 110, 1e9), true, true],
+])('a relay that %s', (_, before, now, isBehind, isSlow) => expect(keepingUp(before, now)).toEqual({ isBehind, isSlow }));

@@ -3,11 +3,19 @@
 /** Heights at one moment. */
 export interface Look {
   own: number;
-  others: number;
+  /** What f+1 of the others say at least, as far as so many answer. With few, a faulty one can lower it. */
+  sure: number;
+  /** A faulty one can raise it. */
+  highest: number;
 }
 
-/** Of two looks, between which an honest source has had time to give all that it had: 'slow' is behind, and gets no more than twice what the chain makes. */
-export function keepingUp(before: Look | undefined, now: Look | undefined): 'in step' | 'catching up' | 'slow' {
-  if (!before || !now || now.own >= Math.min(before.others, now.others)) return 'in step';
-  return now.own - before.own > 2 * Math.max(0, now.others - before.others) ? 'catching up' : 'slow';
+/**
+ * Of two looks, between which an honest source has had time to give all that it had. `isSlow`: behind, and it gets no more than
+ * twice what the chain makes; by either figure, for a lie then costs only a new connection.
+ */
+export function keepingUp(before: Look | undefined, now: Look | undefined): { isBehind: boolean; isSlow: boolean } {
+  if (!before || !now) return { isBehind: false, isSlow: false };
+  const isBehindBy = (figure: keyof Look) => now.own < Math.min(before[figure], now[figure]);
+  const isSlowBy = (figure: keyof Look) => isBehindBy(figure) && now.own - before.own <= 2 * Math.max(0, now[figure] - before[figure]);
+  return { isBehind: isBehindBy('sure'), isSlow: isSlowBy('sure') || isSlowBy('highest') };
 }

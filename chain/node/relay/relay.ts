@@ -205,8 +205,8 @@ export class Relay {
     throw new ChainError('BadConfiguration', `it has another genesis than the chain in ${dataDir}; ${cure}`);
   }
 
-  /** `sure`: what one that is honest says at least, as far as so many answer. Rejects with TransportError when nobody does. */
-  async #heightOfOthers(): Promise<{ sure: number; highest: number }> {
+  /** Rejects with TransportError when nobody answers. */
+  async #heightOfOthers(): Promise<Omit<Look, 'own'>> {
     const ask = async ({ transport }: Endpoint) => statusAnswer((await transport.request({ path: '/v1/status', timeoutMs: DEFAULT_TIMING.requestMs, signal: this.#stopped.signal })).body, 'status').height;
     const heights = (await Promise.allSettled(this.#pool.endpoints.map(ask))).flatMap((answer) => (answer.status === 'fulfilled' ? answer.value : []));
     if (heights.length === 0) throw new TransportError('Unreachable', 'none of the validators says how high it is');
@@ -240,16 +240,16 @@ export class Relay {
     }
   }
 
-  /** Leaves a source that gives too few blocks. The others are asked only while the last block here is old. For that, one of them is believed: its lie costs a new connection. */
+  /** Leaves a source that gives too few blocks. The others are asked only while the last block here is old. */
   async #watchPace(): Promise<void> {
     const everyMs = patienceMs(this.config.genesis.consensus.blockTimeMs) + HOLD_MS;
-    let before: Partial<Record<'sure' | 'highest', Look>> = {};
+    let before: Look | undefined;
     while (await sleep(everyMs, true, { signal: this.#stopped.signal }).catch(() => false)) {
       const others = Date.now() - this.#chain.header.timestamp > everyMs ? await this.#heightOfOthers().catch(() => undefined) : undefined;
-      const own = this.#chain.height;
-      const now = others ? { sure: { own, others: others.sure }, highest: { own, others: others.highest } } : {};
-      this.#isBehind = keepingUp(before.sure, now.sure) !== 'in step';
-      if (keepingUp(before.highest, now.highest) === 'slow') this.#current?.abort.abort(`block ${others!.highest} is said to be there, and this relay hardly gains on it`);
+      const now = others && { own: this.#chain.height, ...others };
+      const { isBehind, isSlow } = keepingUp(before, now);
+      this.#isBehind = isBehind;
+      if (isSlow) this.#current?.abort.abort('others say that they are ahead, and this relay hardly gains on them');
       before = now;
     }
   }
