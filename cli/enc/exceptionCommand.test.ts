@@ -37,6 +37,13 @@ describe('kubectl enc exception sign', () => {
     expect(exceptionSignatureErrors(metadata.name, { ...spec, scope: { namespaces: ['other'] } })).toHaveLength(2);
   });
 
+  it('signs a break-glass as the API server stores it, with its defaults and without what is empty', async () => {
+    const { spec: { targets: _targets, ...spec }, ...exception } = sample('PolicyException');
+    const folder = temporaryFolder({ 'a.yaml': stringify({ ...exception, spec: { ...spec, breakGlass: { cluster: 'eu' }, approvals: null } }) });
+    const signed = parse((await sign(path.join(folder, 'a.yaml'), '--key', prepared().at('dpo'))).text) as PolicyException;
+    expect([signed.spec.approvals.length, exceptionSignatureErrors(signed.metadata.name, { ...signed.spec, targets: [] })]).toEqual([1, []]);
+  });
+
   it('prints what was signed, also where a text has characters that a terminal is not shown', async () => {
     const exception = sample('PolicyException');
     const { at } = prepared();

@@ -1,5 +1,6 @@
 // kubectl enc exception: an approver's signature under a PolicyException, wherever the approver keeps its key.
 import type { Command } from 'commander';
+import { withDefaults } from '../../api/defaults.js';
 import { exceptionHash, signException } from '../../chain/client/exceptionSignatures.js';
 import { loadKeyFile } from '../../chain/client/keyFile.js';
 import { timeFault } from '../../policy/exceptionTime.js';
@@ -27,7 +28,7 @@ function sign(file: string, { key, output }: { key: string; output?: string }, p
   const name = exception.metadata?.name;
   if (typeof name !== 'string') throw new CliError(`${file}: metadata.name is missing; the signature is under the name too`);
   const pair = loadKeyFile(key);
-  const spec = signException(name, exception.spec, pair);
+  const spec = signException(name, withDefaults('PolicyException', exception.spec), pair);
   const fault = timeFault(name, spec, Date.now());
   if (fault) remark(`warning: ${oneLine(fault.message)}`);
   document.setIn(['spec', 'approvals'], document.createNode(spec.approvals));

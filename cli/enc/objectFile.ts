@@ -35,8 +35,14 @@ export function unsignedIn<K extends 'Proposal' | 'Dispute'>(file: string, value
 
 const oneOf = (kind: Kind) => `${/^[AEIOU]/.test(kind) ? 'an' : 'a'} ${kind}`;
 
+/** Of its spec, as an empty `signatures:`, which the API server drops. Not further down: evidence keeps its nulls, and they are signed. */
+function withoutEmptyMembers(object: Resource): object {
+  const { spec } = object as { spec?: unknown };
+  return typeof spec === 'object' && spec !== null && !Array.isArray(spec) ? { ...object, spec: Object.fromEntries(Object.entries(spec).filter(([, member]) => member !== null)) } : object;
+}
+
 function objectOf<K extends Kind>(file: string, value: unknown, kind: K): ResourceByKind[K] {
-  const object = value as ResourceByKind[K];
+  const object = withoutEmptyMembers(value as Resource) as ResourceByKind[K];
   if (object.kind !== kind) throw new CliError(`${inputName(file)}: ${object.kind === undefined ? 'has no kind' : `kind is "${String(object.kind)}"`}, expected ${oneOf(kind)}`);
   const errors = validateResource(object as Resource);
   if (errors.length > 0) throw new CliError(`${inputName(file)}: ${formatFieldErrors(errors)}`);
@@ -50,7 +56,7 @@ export async function writeObjectFile({ file, document }: Pick<ObjectFile<Resour
   if (there?.isFile() && !(there.ino === source?.ino && there.dev === source.dev))
     throw new CliError(`--output ${output}: is there already, and may hold signatures that ${inputName(file)} does not; sign ${output} itself, or name a file that is not there yet`);
   try {
-    await write(output, there, document.toString({ lineWidth: 0 }));
+    await write(output, there, `${yamlText(document)}\n`);
   } catch (cause) {
     throw new CliError(`--output ${output}: ${writeFault(cause)}; name a file that can be written`, 2, { cause });
   }

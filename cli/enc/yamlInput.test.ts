@@ -16,6 +16,7 @@ describe('yamlDocuments', () => {
     ['merged maps, as the API server gets them', 'base: &base { privileged: true }\nown: { <<: *base, name: a }', [{ base: { privileged: true }, own: { privileged: true, name: 'a' } }]],
     ['yes and no as kubectl does, and no more of YAML 1.1', 'a: [yes, Off, N, "no", not, 12:30, 2026-01-01T00:00:00Z]', [{ a: [true, false, false, 'no', 'not', '12:30', '2026-01-01T00:00:00Z'] }]],
     ['the last of a key that is there twice, as charts render labels', 'a: 1\na: 2', [{ a: 2 }]],
+    ['digits in groups', 'a: [100_000, _1, "1_0"]', [{ a: [100_000, '_1', '1_0'] }]],
     ['an empty file', '', []],
   ])('reads %s', (_name, text, values) => expect(yamlDocuments('FILE', file(text)).map(({ value }) => value)).toEqual(values));
 

@@ -20,13 +20,15 @@ const MAX_ALIASES = 100;
 const FORMER_BOOLEANS = ([[/^(?:[Yy](?:es)?|YES|[Oo]n|ON)$/, true], [/^(?:[Nn]o?|NO|[Oo]ff|OFF)$/, false]] as const)
   .map(([test, value]): ScalarTag => ({ tag: 'tag:yaml.org,2002:bool', default: true, test, resolve: () => value }));
 
+const GROUPED_DIGITS: ScalarTag = { tag: 'tag:yaml.org,2002:int', default: true, test: /^[-+]?[1-9]\d*_[\d_]*$/, resolve: (text) => Number(text.replaceAll('_', '')) };
+
 const STRING_OR_SEAM = /"[^"\\]*(?:\\.[^"\\]*)*"|\}(?=\s*\{)/g;
 /** JSON objects that follow one another, as jq prints them, become documents. */
 const separated = (text: string): string => (/^\s*\{\s*"/.test(text) && !/^---/m.test(text) ? text.replaceAll(STRING_OR_SEAM, (found) => (found === '}' ? '}\n---\n' : found)) : text);
 
 /** Without those that hold nothing. As for kubectl, `<<` merges, `yes` is true, and of a key that is there twice the last counts. Throws CliError. */
 export function yamlDocuments(flag: string, file: string, { uniqueKeys = false }: Reading = {}): YamlDocument[] {
-  const documents = parseAllDocuments(separated(readInput(flag, file)), { merge: true, customTags: FORMER_BOOLEANS, uniqueKeys });
+  const documents = parseAllDocuments(separated(readInput(flag, file)), { merge: true, customTags: [...FORMER_BOOLEANS, GROUPED_DIGITS], uniqueKeys });
   return (Array.isArray(documents) ? documents : [])
     .map((document) => {
       const [error] = document.errors;

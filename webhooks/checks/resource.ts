@@ -34,6 +34,7 @@ import type { AdmissionRequest } from '../admission/review.js';
 import { factsOf, type Check, type CheckContext, type Warn } from './check.js';
 import { enforcementOf } from './enforcement.js';
 import { freedNamespaces } from './freedNamespaces.js';
+import { proposedErrors, sizeErrors } from './ledgerErrors.js';
 import { recordable } from './recordable.js';
 
 const fieldGuard = ({ path, value, message, cure }: FieldError): Violation => guard('InvalidField', `${path}: ${showValue(value)} ${message}`, cure);
@@ -45,17 +46,8 @@ const objectOf = ({ kind, namespace, name, object, oldObject }: AdmissionRequest
 
 const unlabellable = (name: string): FieldError[] => (isLabelValue(name) ? [] : [{ path: 'metadata.name', value: name, message: 'cannot label its pods', cure: 'use a name of at most 63 characters' }]);
 
-/** A transaction has 256 KiB. The schema counts characters, of which each may take four bytes. */
-const MOST_SPEC_BYTES = 255 * 1024;
-const SENT_WHOLE: readonly Kind[] = ['EncCluster', 'Agreement', 'BisoPolicy', 'TrafficRule', 'PolicyException'];
-
-function sizeErrors({ kind, spec }: Resource): FieldError[] {
-  const bytes = SENT_WHOLE.includes(kind) ? Buffer.byteLength(JSON.stringify(spec)) : 0;
-  return bytes > MOST_SPEC_BYTES ? [{ path: 'spec', value: bytes, message: `bytes are more than the ledger takes, ${MOST_SPEC_BYTES}`, cure: 'shorten its texts, or divide it' }] : [];
-}
-
 /** What of an object its kind's meaning forbids, beyond its shape. */
-function meaningErrors(resource: Resource, chainId: string): FieldError[] {
+function meaningErrors(resource: Resource, old: Resource | undefined, chainId: string): FieldError[] {
   switch (resource.kind) {
     case 'BisoPolicy':
       return validateBisoPolicy((resource as BisoPolicy).spec);
@@ -66,7 +58,7 @@ function meaningErrors(resource: Resource, chainId: string): FieldError[] {
     case 'PolicyException':
       return exceptionSignatureErrors(resource.metadata.name ?? '', (resource as PolicyException).spec);
     case 'Proposal':
-      return proposalSignatureErrors(chainId, (resource as Proposal).spec);
+      return [...proposedErrors(resource as Proposal, old as Proposal | undefined), ...proposalSignatureErrors(chainId, (resource as Proposal).spec)];
     case 'Dispute':
       return disputeSignatureErrors(chainId, (resource as Dispute).spec);
     case 'EncCluster':
@@ -152,8 +144,9 @@ function onlyShrinks({ object, oldObject }: AdmissionRequest): boolean {
 
 async function questionOf(request: AdmissionRequest, context: CheckContext): Promise<Partial<AdmissionFacts>> {
   const resource = request.object as unknown as Resource;
-  const shape = validateApplied(resource, (request.oldObject ?? undefined) as unknown as Resource | undefined);
-  const errors = shape.length > 0 ? shape : [...meaningErrors(resource, context.client.chainId), ...sizeErrors(resource)];
+  const old = (request.oldObject ?? undefined) as unknown as Resource | undefined;
+  const shape = validateApplied(resource, old);
+  const errors = shape.length > 0 ? shape : [...meaningErrors(resource, old, context.client.chainId), ...sizeErrors(resource)];
   if (errors.length > 0) return { guards: errors.map(fieldGuard) };
   if ((resource.kind as Kind) === 'EncCluster') {
     const fault = enforcesFault(request.object?.metadata?.annotations);

@@ -26,7 +26,7 @@ function meaningErrors(resource: Resource): FieldError[] {
     case 'TrafficRule':
       return validateTrafficRule((resource as TrafficRule).spec);
     case 'PolicyException':
-      return exceptionSignatureErrors(resource.metadata.name, resource.spec as PolicyException['spec']);
+      return exceptionSignatureErrors(resource.metadata.name, withDefaults('PolicyException', resource.spec as PolicyException['spec']));
     default:
       return [];
   }
