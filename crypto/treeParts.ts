@@ -14,7 +14,7 @@ export function partOfKey(key: string, depth: number): number {
 
 /**
  * Root of the tree that has these parts, 2^depth of them, hex; undefined when a leaf stands in a part that it does not belong to, or nothing is given as a subtree.
- * For a root there is one such list alone: what differs, in digests or in what is a leaf, folds to another root or has the same records.
+ * A list that differs, in digests or in what is a leaf, folds to another root or stands for the same records.
  */
 export function rootOfParts(parts: readonly TreePart[], depth: number): string | undefined {
   const isMisplaced = (part: TreePart, index: number): boolean => part !== null && 'path' in part && prefixOf(pack(part.path), depth) !== index;

@@ -11,6 +11,10 @@ export function isLabelKey(key: string): boolean {
   return slash < 0 ? NAME.test(key) : PREFIX.test(key.slice(0, slash)) && NAME.test(key.slice(slash + 1));
 }
 
+/** Of an object whose name its pods carry as a label. */
+export const nameErrors = (name: string): FieldError[] =>
+  isLabelValue(name) ? [] : [{ path: 'metadata.name', value: name, message: 'cannot label its pods', cure: 'use a name of at most 63 characters' }];
+
 const keyError = (path: string, key: string): FieldError[] =>
   isLabelKey(key)
     ? []

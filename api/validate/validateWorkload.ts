@@ -5,7 +5,7 @@ import { withDefaults } from '../defaults.js';
 import { ANNOTATIONS, LABELS, SCHEDULER_NAME } from '../labels.js';
 import { duplicateErrors } from './duplicates.js';
 import { repeatedKeys } from './keyedLists.js';
-import { isLabelValue, labelErrors } from './labelSyntax.js';
+import { labelErrors, nameErrors } from './labelSyntax.js';
 import { schemaErrors } from './schemaErrors.js';
 
 const RESTART_POLICIES = { Deployment: ['Always'], Job: ['Never', 'OnFailure'] } as const;
@@ -93,9 +93,8 @@ export function validateWorkload(object: Workload, old?: Workload): FieldError[]
     ...labelErrors(`${TEMPLATE}.metadata.labels`, spec.template.metadata?.labels),
     ...labelErrors(`${TEMPLATE}.spec.nodeSelector`, spec.template.spec.nodeSelector),
     ...identityErrors(spec, name),
+    ...nameErrors(name),
   ];
-  if (!isLabelValue(name))
-    errors.push({ path: 'metadata.name', value: name, message: 'cannot label its pods', cure: 'use a name of at most 63 characters' });
   if ((spec.operationType === 'Transfer' || spec.operationType === 'Replicate') && spec.destinationRegions.length === 0)
     errors.push({
       path: 'spec.destinationRegions',

@@ -109,8 +109,8 @@ const errorsOn = (chainId: string, agreement: Agreement) =>
 function verify(body: unknown, chainId: string): object {
   if (typeof body !== 'object' || body === null || Array.isArray(body)) throw new CourtError('BadRequest', 'the body is no Agreement spec', 'body');
   const agreement = { apiVersion: API_VERSION, kind: 'Agreement', metadata: { name: 'agreement' }, spec: body } as unknown as Agreement;
-  // All faults of a stranger's megabyte would be a hundred times as long.
   const formless = formErrors(body);
+  // All faults of a stranger's megabyte would be a hundred times as long.
   const misshapen = formless.length > 0 ? formless : schemaErrors('Agreement', agreement, 'first');
   const errors = misshapen.length > 0 ? misshapen : errorsOn(chainId, agreement);
   if (errors.length > 0) return { hash: null, errors, missing: [] };

@@ -1,5 +1,4 @@
 // What the ledger would refuse of a resource only after everybody has signed it, or would never answer for.
-import { withDefaults } from '../../api/defaults.js';
 import type { FieldError } from '../../api/fieldError.js';
 import type { BisoPolicy, Dispute, Proposal, Resource, TrafficRule } from '../../api/index.js';
 import { API_VERSION } from '../../api/labels.js';
@@ -23,17 +22,18 @@ export function sizeErrors(resource: Resource): FieldError[] {
   return bytes > MOST_BYTES ? [{ path: 'spec', value: bytes, message: `bytes are more than the ledger takes, ${MOST_BYTES}`, cure: 'shorten its texts, or divide it' }] : [];
 }
 
-function putErrors(kind: 'BisoPolicy' | 'TrafficRule', name: string, given: object): FieldError[] {
-  const resource = { apiVersion: API_VERSION, kind, metadata: { name }, spec: withDefaults(kind, given) } as BisoPolicy | TrafficRule;
+function putErrors(kind: 'BisoPolicy' | 'TrafficRule', name: string, spec: object): FieldError[] {
+  const resource = { apiVersion: API_VERSION, kind, metadata: { name }, spec } as BisoPolicy | TrafficRule;
   const shape = validateApplied(resource);
   if (shape.length > 0) return shape;
   return resource.kind === 'BisoPolicy' ? validateBisoPolicy(resource.spec) : validateTrafficRule(resource.spec);
 }
 
 /** Of the policies and rules that it would put, as if they were applied. Not of one whose content stands: it is still voted on. */
-export function proposedErrors({ spec: { content } }: Proposal, old: Proposal | undefined): FieldError[] {
-  if (JSON.stringify(content) === JSON.stringify(old?.spec.content)) return [];
-  return (content.policyChange?.changes ?? []).flatMap(({ do: action, name, spec }, index) =>
-    (spec ? putErrors(action === 'putRule' ? 'TrafficRule' : 'BisoPolicy', name, spec) : []).map((error) => ({ ...error, path: `spec.content.policyChange.changes[${index}].${error.path}` })),
+export function proposedErrors({ spec }: Proposal, old: Proposal | undefined): FieldError[] {
+  if (JSON.stringify(spec.content) === JSON.stringify(old?.spec.content)) return [];
+  const content = contentOf(spec);
+  return (content.kind === 'PolicyChange' ? content.changes : []).flatMap((change, index) =>
+    ('spec' in change ? putErrors(change.do === 'putRule' ? 'TrafficRule' : 'BisoPolicy', change.name, change.spec) : []).map((error) => ({ ...error, path: `spec.content.policyChange.changes[${index}].${error.path}` })),
   );
 }

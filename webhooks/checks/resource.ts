@@ -6,7 +6,7 @@ import { showValue, type FieldError } from '../../api/fieldError.js';
 import type { Agreement, BisoPolicy, Dispute, EncCluster, PolicyException, Proposal, Resource, TrafficRule, Workload } from '../../api/index.js';
 import { ANNOTATIONS, FINALIZER, LABELS, SCHEDULER_NAME, type Kind } from '../../api/labels.js';
 import { ENFORCES_ANNOTATION, enforcesFault } from '../../api/networkEnforces.js';
-import { isLabelValue } from '../../api/validate/labelSyntax.js';
+import { nameErrors } from '../../api/validate/labelSyntax.js';
 import { withoutNulls } from '../../api/withoutNulls.js';
 import { verifyAgreementSignatures } from '../../chain/client/agreementSignatures.js';
 import { disputeSignatureErrors } from '../../chain/client/disputeObject.js';
@@ -44,8 +44,6 @@ const objectOf = ({ kind, namespace, name, object, oldObject }: AdmissionRequest
   return { kind: kind.kind, namespace, name: name || metadata?.name || `${metadata?.generateName ?? ''}*`, uid: metadata?.uid ?? '', specHash: '' };
 };
 
-const unlabellable = (name: string): FieldError[] => (isLabelValue(name) ? [] : [{ path: 'metadata.name', value: name, message: 'cannot label its pods', cure: 'use a name of at most 63 characters' }]);
-
 /** What of an object its kind's meaning forbids, beyond its shape. */
 function meaningErrors(resource: Resource, old: Resource | undefined, chainId: string): FieldError[] {
   switch (resource.kind) {
@@ -62,7 +60,7 @@ function meaningErrors(resource: Resource, old: Resource | undefined, chainId: s
     case 'Dispute':
       return disputeSignatureErrors(chainId, (resource as Dispute).spec);
     case 'EncCluster':
-      return [...unlabellable(resource.metadata.name ?? ''), ...foreignRegions('spec.nodeSelector', (resource as EncCluster).spec.nodeSelector)];
+      return [...nameErrors(resource.metadata.name ?? ''), ...foreignRegions('spec.nodeSelector', (resource as EncCluster).spec.nodeSelector)];
     case 'Workload':
       return [];
   }

@@ -2,6 +2,7 @@
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import { kubeApiFor } from '../../../kube/kubeApiFor.js';
 import { CliError } from '../cliError.js';
+import { integer } from '../flags.js';
 import { check, endpointsOf } from './check.js';
 import { conduct } from './conduct.js';
 import { openHome, type MemberKind } from './home.js';
@@ -31,11 +32,6 @@ function seconds(text: string): number {
   const value = /^\d{1,5}$/.test(text) ? Number(text) : NaN;
   if (!(value >= 1)) throw new InvalidArgumentError('expected whole seconds from 1 to 99999.');
   return value * 1_000;
-}
-
-function count(text: string): number {
-  if (!/^\d{1,4}$/.test(text)) throw new InvalidArgumentError('expected a whole number below 10000.');
-  return Number(text);
 }
 
 export function addClusterCommands(program: Command, print: (line: string) => void): void {
@@ -93,7 +89,7 @@ export function addClusterCommands(program: Command, print: (line: string) => vo
     });
   command('shrink', "before there are fewer validators' pods: fail if one that would end still votes")
     .requiredOption('--settings <file>', 'settings.json of the chart, as it is before')
-    .requiredOption('--replicas <count>', 'how many pods stay', count)
+    .requiredOption('--replicas <count>', 'how many pods stay', integer('a number of pods', 0, 9_999))
     .option('--timeout <seconds>', 'how long to wait for a validator to answer', seconds, 30_000)
     .action(async (flags: { settings: string; replicas: number; timeout: number }) => {
       const settings = readSettings(flags.settings);
