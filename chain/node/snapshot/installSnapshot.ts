@@ -9,7 +9,7 @@ import { disk, makeDirectory, syncDirectory } from '../storage/durableFile.js';
 import { discardIncoming, type IncomingSnapshot } from './incomingSnapshot.js';
 
 /** No dots: LMDB takes a path with one for a file. And none that a person would move a store to, for these are deleted. */
-const beside = (blocks: string) => ({ making: `${blocks}-making`, next: `${blocks}-next`, old: `${blocks}-replaced-by-snapshot` });
+const beside = (blocks: string) => ({ making: `${blocks}-being-made-from-snapshot`, next: `${blocks}-made-from-snapshot`, old: `${blocks}-replaced-by-snapshot` });
 
 /** `votes`: what this validator has cast at least. Throws NodeError 'BadSnapshot' when the files were damaged meanwhile, 'StorageFailed'. */
 export async function installSnapshot(blocks: string, genesis: Genesis, incoming: IncomingSnapshot, votes: number): Promise<void> {

@@ -130,11 +130,11 @@ describe('a snapshot', () => {
     await chain.store.close();
   });
 
-  it('leaves a store alone that somebody has moved away', async () => {
+  it.each(['old', 'next'])('leaves a store alone that somebody has put beside it as blocks-%s', async (suffix) => {
     const blocks = path.join(temporaryDirectory(), 'blocks');
-    mkdirSync(`${blocks}-old`);
-    await adoptInstalled(blocks, `${blocks}-incoming`);
-    expect(existsSync(`${blocks}-old`)).toBe(true);
+    mkdirSync(`${blocks}-${suffix}`);
+    expect(await adoptInstalled(blocks, `${blocks}-incoming`)).toBe(false);
+    expect(existsSync(`${blocks}-${suffix}`)).toBe(true);
   });
 
   it('is taken up where it was left, without asking again for what is there', async () => {
