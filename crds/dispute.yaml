@@ -75,7 +75,7 @@ spec:
                       - rule: "self.type != 'testimony' || has(self.text)"
                         message: 'text: what is said'
                       - rule: "self.type != 'commitment' || has(self.hash)"
-                        message: 'hash: of salt and content'
+                        message: 'hash: SHA-256 of salt, a zero byte and content'
                       - rule: "self.type != 'disclosure' || (has(self.salt) && has(self.content))"
                         message: 'salt and content: what the commitment is opened with'
                     properties:
@@ -114,7 +114,7 @@ spec:
                           - rule: "self.type != 'testimony' || has(self.text)"
                             message: 'text: what is said'
                           - rule: "self.type != 'commitment' || has(self.hash)"
-                            message: 'hash: of salt and content'
+                            message: 'hash: SHA-256 of salt, a zero byte and content'
                           - rule: "self.type != 'disclosure' || (has(self.salt) && has(self.content))"
                             message: 'salt and content: what the commitment is opened with'
                         properties:

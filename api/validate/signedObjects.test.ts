@@ -51,4 +51,9 @@ describe('a Dispute', () => {
     ['with other evidence', changed((spec) => (spec.evidence = [])), ['spec.evidence']],
     ['with an unknown category', changed((spec) => (spec.category = 'Divorce' as 'Economic')), ['spec.category']],
   ])('%s', (_what, object, expected) => expect(paths(validateDispute(object, sample('Dispute')))).toEqual(expected));
+
+  it.each<[what: string, change: Partial<Dispute['spec']>, expected: string[]]>([
+    ['that claims no amount as compensation', { amount: '0 BPI' }, ['spec.amount']],
+    ['that claims an amount of somebody for an annulment', { remedy: 'AnnulProposal' }, ['spec.amount', 'spec.respondent']],
+  ])('%s is not signed', (_what, change, expected) => expect(paths(validateDispute(changed((spec) => Object.assign(spec, change))))).toEqual(expected));
 });

@@ -32,10 +32,18 @@ export function validateProposal(object: Proposal, old?: Proposal): FieldError[]
   ];
 }
 
+/** As the rules of its CRD, for files that are signed before the API server sees them. */
+function remedyErrors({ remedy, amount, respondent }: Dispute['spec']): FieldError[] {
+  const isMoney = remedy === 'Compensation';
+  const isNetwork = remedy === 'ReverseSlash' || remedy === 'AnnulProposal';
+  const fault = (member: string, value: string, isWanted: boolean) => [{ path: `spec.${member}`, value, message: `does not go with remedy ${remedy}`, cure: isWanted ? `state the ${member}` : 'leave it out' }];
+  return [...(isMoney === (amount !== '0 BPI') ? [] : fault('amount', amount, isMoney)), ...(isMoney || isNetwork === (respondent === '') ? [] : fault('respondent', respondent, !isNetwork))];
+}
+
 export function validateDispute(object: Dispute, old?: Dispute): FieldError[] {
   const shape = schemaErrors('Dispute', object);
   if (shape.length > 0) return shape;
   const spec = withDefaults('Dispute', object.spec);
   const covered = ['category', 'remedy', 'respondent', 'subject', 'amount', 'claim', 'evidence', 'claimant', 'serial'] as const;
-  return changedErrors(spec, old && withDefaults('Dispute', old.spec), covered, 'add to filings or appeals, or make another Dispute');
+  return [...remedyErrors(spec), ...changedErrors(spec, old && withDefaults('Dispute', old.spec), covered, 'add to filings or appeals, or make another Dispute')];
 }

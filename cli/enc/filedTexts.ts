@@ -23,12 +23,13 @@ function evidenceIn(raw: string): Evidence[] {
 
 function textOf(evidence: Evidence): [hash: string, text: string][] {
   if (evidence.type === 'testimony') return [[hashOfJson(evidence), evidence.text]];
+  if (evidence.type === 'state') return [[hashOfJson(evidence), `${evidence.key} after block ${evidence.header.height}: ${evidence.value}`]];
   return evidence.type === 'disclosure' ? [[hashOfJson(evidence), evidence.content]] : [];
 }
 
 /** By the hash of the evidence, from verified blocks; those are left out whose block nobody gives. */
 export async function filedTexts(client: Pick<ChainClient, 'onBlock'>, { evidence }: CaseRecord): Promise<Map<string, string>> {
-  const heights = new Set(evidence.filter(({ type }) => type === 'testimony' || type === 'disclosure').map(({ height }) => height));
+  const heights = new Set(evidence.filter(({ type }) => ['testimony', 'disclosure', 'state'].includes(type)).map(({ height }) => height));
   const texts: [string, string][] = [];
   try {
     // The newest first: older ones may have been dropped.

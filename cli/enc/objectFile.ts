@@ -51,16 +51,30 @@ function objectOf<K extends Kind>(file: string, value: unknown, kind: K): Resour
 
 /** To a file, with a line that says so, or to standard output alone. Rejects with CliError. */
 export async function writeObjectFile({ file, document }: Pick<ObjectFile<Resource>, 'file' | 'document'>, output: string | undefined, { print, line }: { print: Print; line: string }): Promise<void> {
-  if (output === undefined || output === '-') return print(yamlText(document));
+  const text = checkedText(file, document);
+  if (output === undefined || output === '-') return print(text);
   const [there, source] = [statOf(output), statOf(file)];
   if (there?.isFile() && !(there.ino === source?.ino && there.dev === source.dev))
     throw new CliError(`--output ${output}: is there already, and may hold signatures that ${inputName(file)} does not; sign ${output} itself, or name a file that is not there yet`);
   try {
-    await write(output, there, `${yamlText(document)}\n`);
+    await write(output, there, `${text}\n`);
   } catch (cause) {
     throw new CliError(`--output ${output}: ${writeFault(cause)}; name a file that can be written`, 2, { cause });
   }
   print(line);
+}
+
+/** Whoever signs learns here, not from kubectl, that the object has no room for one more signature. */
+function checkedText(file: string, document: Document): string {
+  let value: Resource;
+  try {
+    value = document.toJS() as Resource;
+  } catch (cause) {
+    throw new CliError(`${inputName(file)}: an alias names what the signature replaces; write out what it stands for`, 2, { cause });
+  }
+  const errors = validateResource(withoutEmptyMembers(value) as Resource);
+  if (errors.length > 0) throw new CliError(`${inputName(file)}: with this signature, ${formatFieldErrors(errors)}`);
+  return yamlText(document);
 }
 
 const statOf = (file: string): Stats | undefined => statSync(file, { throwIfNoEntry: false });

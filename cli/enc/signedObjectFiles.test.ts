@@ -29,6 +29,8 @@ function prepared() {
     'king.yaml': stringify({ ...sample('Proposal'), spec: { ...proposal, content: { accountRoles: { account: 'ab'.repeat(32), roles: ['king'] } } } }),
     'voted.yaml': stringify(sample('Proposal')),
     'filed.yaml': stringify(sample('Dispute')),
+    'appealed.yaml': stringify({ ...sample('Dispute'), spec: { ...sample('Dispute').spec, appeals: [1, 2, 3].map((serial) => ({ ...sample('Dispute').spec.appeals[0]!, serial })) } }),
+    'aliased.yaml': stringify({ ...sample('Dispute'), spec: { ...sample('Dispute').spec, filings: dispute.filings, appeals: dispute.filings } }),
     'misspelt.yaml': stringify({ type: 'testimny', text: 'it was not' }),
     'dispute.yaml': stringify({ ...sample('Dispute'), spec: dispute }),
     'receipt.json': bundle,
@@ -96,6 +98,8 @@ describe('kubectl enc dispute', () => {
   it.each([
     ['another signature under filings', ['sign', 'filed.yaml'], /its filings and appeals are for the case/],
     ['evidence of no type', ['file', 'filed.yaml', 'misspelt.yaml'], /evidence\.type/],
+    ['a fourth appeal', ['sign-appeal', 'appealed.yaml', '--grounds', 'again'], /with this signature, spec\.appeals/],
+    ['a filing where an alias names the list', ['file', 'aliased.yaml', 'testimony.yaml'], /an alias names what the signature replaces/],
     ['an appeal without grounds', ['sign-appeal', 'filed.yaml', '--grounds', ''], /grounds/],
   ])('refuses %s', async (_what, [command, file, ...rest], says) => {
     const at = prepared();

@@ -17,12 +17,19 @@ describe('yamlDocuments', () => {
     ['yes and no as kubectl does, and no more of YAML 1.1', 'a: [yes, Off, N, "no", not, 12:30, 2026-01-01T00:00:00Z]', [{ a: [true, false, false, 'no', 'not', '12:30', '2026-01-01T00:00:00Z'] }]],
     ['the last of a key that is there twice, as charts render labels', 'a: 1\na: 2', [{ a: 2 }]],
     ['digits in groups', 'a: [100_000, _1, "1_0"]', [{ a: [100_000, '_1', '1_0'] }]],
+    ['numbers of other bases', 'a: [0644, -0_10, 0o17, 0X1F, 0b101, 0, 089, "0644", 0x]', [{ a: [420, -8, 15, 31, 5, 0, 89, '0644', '0x'] }]],
+    ['a key that overrides a merged one, or repeats it', 'a: { <<: [{ x: 1, z: 1 }, { z: 2 }], x: 2 }\nb: { x: [1], <<: { x: [1] } }', [{ a: { x: 2, z: 1 }, b: { x: [1] } }]],
+    ['a separator of lines in JSON', '{"a": "x\u2028y"}', [{ a: 'x\u2028y' }]],
     ['an empty file', '', []],
   ])('reads %s', (_name, text, values) => expect(yamlDocuments('FILE', file(text)).map(({ value }) => value)).toEqual(values));
 
   const bomb = Array.from({ length: 9 }, (_, i) => `a${i}: &a${i} [${i === 0 ? 'x' : Array(9).fill(`*a${i - 1}`).join(', ')}]`).join('\n');
   it.each([
     ['half a document', 'a: [1', /a\.yaml: is neither YAML nor JSON: .* at line 1, column \d+$/],
+    ['a member that a carriage return hides in a comment', 'a: 1\n#\rmaxReplicas: 5\n', /a\.yaml: line 2 has the character U\+000D, /],
+    ['the same by a separator of lines', 'a: 1\n#\u2028maxReplicas: 5\n', /line 2 has the character U\+2028, /],
+    ['a merge over what stands before it', 'a: &a { privileged: true }\nb:\n  privileged: false\n  <<: *a', /line 4 merges in another "privileged" than stands before it/],
+    ['a second merge over the first', '<<: { x: 1 }\n<<: [{ x: 2 }]', /line 2 merges in another "x"/],
     ['an alias of nothing', 'a: *b', /a\.yaml: Unresolved alias/],
     ['a file that names itself without end', bomb, /Excessive alias count/],
   ])('refuses %s in one line', (_name, text, message) => {

@@ -23,11 +23,22 @@ function ready({ record }: Seen): ConditionInput {
   return { type, status: 'False', reason: state, message };
 }
 
+const isPast = ({ waiting }: Seen, { account, serial }: { account: string; serial: number }) => !waiting.some((one) => one.signer === account && one.serial === serial);
+
+/** The record has no appeals, only the tiers that they led to: one appeal accounts for the last decision that was appealed. A serial is the time of signing. */
+function hasLostAppeal(seen: Seen, { decisions, tier }: CaseRecord): boolean {
+  const appealed = decisions.findLast((decision) => decision.tier < tier);
+  const since = seen.object.spec.appeals.filter((appeal) => isPast(seen, appeal) && appeal.serial >= (appealed?.time ?? 0));
+  return since.length > (appealed ? 1 : 0);
+}
+
 /** The ledger takes nothing older than the last that it took of a signer, so one that it refused is not sent again. */
 function accepted(seen: Seen): ConditionInput {
-  const { object, record, waiting } = seen;
-  const isLost = ({ account, evidence, serial }: Dispute['spec']['filings'][number]) =>
-    !waiting.some((one) => one.signer === account && one.serial === serial) && !record!.evidence.some(({ hash }) => hash === (evidence.type === 'commitment' ? evidence['hash'] : hashOfJson(evidence)));
+  const { object, record } = seen;
+  if (record && hasLostAppeal(seen, record))
+    return { type: 'Accepted', status: 'False', reason: 'AppealNotTaken', message: 'the court does not have an appeal of spec.appeals, and has taken something later of its signer: appeal again while the case is Decided' };
+  const isLost = ({ evidence, ...filing }: Dispute['spec']['filings'][number]) =>
+    isPast(seen, filing) && !record!.evidence.some(({ hash }) => hash === (evidence.type === 'commitment' ? evidence['hash'] : hashOfJson(evidence)));
   const lost = record ? object.spec.filings.findIndex(isLost) : -1;
   if (lost < 0) return acceptedCondition(seen, 'kubectl enc dispute sign');
   return { type: 'Accepted', status: 'False', reason: 'FilingNotTaken', message: `the court does not have spec.filings[${lost}], and has taken something later of its signer: file it again while the case takes evidence` };

@@ -105,13 +105,17 @@ describe('a Proposal', () => {
 describe('a Dispute', () => {
   const kind = () => instructedKind<Dispute, CaseRecord>(disputeParts, { client, latest });
 
-  it('goes to the court, takes filings and an appeal in the order they were signed, and shows what was decided', async () => {
+  function signedDispute() {
     const { chainId } = ledger.genesis;
     const object = sample('Dispute');
     Object.assign(object.spec, { respondent: keyOf('processor').publicKey, filings: [], appeals: [] });
     const { signer: claimant, serial, signature } = signInstruction(chainId, { type: 'case.open', payload: caseOf(object.spec), serial: 1 }, keyOf('bank'));
     Object.assign(object.spec, { claimant, serial, signature });
-    const caseId = caseIdOf(chainId, object.spec)!;
+    return { chainId, object, caseId: caseIdOf(chainId, object.spec)! };
+  }
+
+  it('goes to the court, takes filings and an appeal in the order they were signed, and shows what was decided', async () => {
+    const { chainId, object, caseId } = signedDispute();
     expect(await pass(kind(), object)).toMatchObject({ sent: ['Opened'], status: { state: 'Evidence', caseId, tier: 1, evidence: [expect.stringContaining('testimony')] } });
 
     const evidence = { type: 'record' as const, key: 'supply' };
@@ -131,6 +135,25 @@ describe('a Dispute', () => {
 
     object.spec.filings.push({ ...object.spec.filings[0]!, evidence: { type: 'testimony', text: 'signed before the appeal' } });
     expect(await pass(kind(), object)).toMatchObject({ sent: [], conditions: ['Accepted=False/FilingNotTaken', 'Ready=False/Evidence'] });
+  });
+
+  it('says that an appeal is lost which came before the decision, until another is taken', async () => {
+    const { chainId, object, caseId } = signedDispute();
+    const appeal = (serial: number) => {
+      const { signer: account, signature } = signInstruction(chainId, { type: 'case.appeal', payload: { caseId, grounds: 'it erred' }, serial }, keyOf('processor'));
+      object.spec.appeals.push({ account, grounds: 'it erred', serial, signature });
+    };
+    const evidence = { type: 'testimony' as const, text: 'for the next tier' };
+    const filed = signInstruction(chainId, { type: 'case.evidence', payload: { caseId, evidence }, serial: 3 }, keyOf('processor'));
+    appeal(2);
+    object.spec.filings = [{ account: filed.signer, evidence, serial: 3, signature: filed.signature }];
+    ledger.registerArbitrators();
+    await pass(kind(), object);
+    ledger.draw(caseId);
+    ledger.judge(caseId, [1_000_000, 2_000_000, null]);
+    expect(await pass(kind(), object)).toMatchObject({ sent: [], conditions: ['Accepted=False/AppealNotTaken', 'Ready=False/Decided'] });
+    appeal(ledger.header.timestamp + 1);
+    expect(await pass(kind(), object)).toMatchObject({ sent: ['Appealed'], conditions: ['Accepted=True/Finalised', 'Ready=False/Evidence'] });
   });
 });
 

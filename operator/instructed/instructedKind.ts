@@ -38,7 +38,8 @@ export function planInstructed<R extends Instructed, Record>({ isOpen }: Pick<In
   const { object, id, record, waiting, refused } = seen;
   if (object.metadata.deletionTimestamp !== undefined) return quiet('it is being deleted; what is on the chain stays there');
   if (id === undefined) return quiet('a draft: nobody has signed it');
-  if (record && (waiting.length === 0 || !isOpen(record))) return quiet('everything that was signed is on the chain');
+  if (record && waiting.length === 0) return quiet('nothing that was signed waits to be sent');
+  if (record && !isOpen(record)) return quiet(`it has ended, and ${waiting.length} of its signatures came too late`);
   if (refused) return quiet(`the ledger refuses it: ${refused.code}`, REFUSAL_STANDS_MS);
   // Without its beginning nothing else is possible; what was added later stands for itself.
   const steps = waiting.map((instruction): Step => ({ ...transaction('instruction.carry', instruction), ...(record || instruction !== waiting[0] ? { alone: true as const } : {}) }));

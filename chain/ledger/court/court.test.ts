@@ -283,6 +283,13 @@ describe('evidence', () => {
     expect(chain.case(caseId).evidence.map(({ shows }) => shows)).toEqual(['testimony', 'confidential evidence, committed to', `opens commitment ${hash}`]);
   });
 
+  it.each([[1, 'Filed'], [2, 'BadEvidence']])('that is opened without its beginning, under protocol version %d, is %s', (protocol, code) => {
+    chain = new GovernedChain(governedGenesis({ protocol }));
+    const caseId = open();
+    chain.run('bank', 'case.evidence', { caseId, evidence: { type: 'commitment', hash: evidenceCommitment(salt, 'It is not true that\0we paid.') } });
+    expect(chain.run('bank', 'case.evidence', { caseId, evidence: { type: 'disclosure', salt: `${salt}\0It is not true that`, content: 'we paid.' } })).toMatchObject({ code });
+  });
+
   const header = (changes = {}) => testHeader(validators.set, { height: 1, timestamp: chain.header.timestamp, ...changes });
   it.each<[what: string, code: string, evidence: () => CourtPayloads['case.evidence']['evidence']]>([
     ['a certificate of this chain', 'Filed', () => ({ type: 'certificate', header: header(), certificate: testCertificate(validators, header(), [0, 1, 2]) })],

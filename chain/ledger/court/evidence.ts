@@ -79,13 +79,18 @@ function verified(state: Overlay, block: BlockContext, filing: Filing, evidence:
       return 'testimony';
     case 'commitment':
       return 'confidential evidence, committed to';
-    case 'disclosure': {
-      const hash = evidenceCommitment(evidence.salt, evidence.content);
-      if (!filing.evidence.some((known) => known.type === 'commitment' && known.hash === hash))
-        throw new Refusal('BadEvidence', `evidence.salt and content open commitment ${hash}, which was not made in this case`);
-      return `opens commitment ${hash}`;
-    }
+    case 'disclosure':
+      return `opens commitment ${opened(filing, evidence, protocolAt(state, block.height))}`;
   }
+}
+
+/** The hash of the commitment that it opens. Throws Refusal 'BadEvidence'. */
+function opened({ evidence }: Filing, { salt, content }: { salt: string; content: string }, protocol: number): string {
+  if (salt.includes('\0') && protocol >= 2) throw new Refusal('BadEvidence', 'evidence.salt: has the character U+0000, which ends it; with that a commitment could be opened to two contents');
+  const hash = evidenceCommitment(salt, content);
+  if (!evidence.some((known) => known.type === 'commitment' && known.hash === hash))
+    throw new Refusal('BadEvidence', `evidence.salt and content open commitment ${hash}, which was not made in this case`);
+  return hash;
 }
 
 /** What is wrong with JSON, Node.js says in other words in each version: validators that run two of them would make different receipts. */

@@ -61,7 +61,12 @@ function vote({ payload: { proposal: id, approve }, body: { sender }, state, blo
     throw new Refusal('NotPermitted', `account ${accountOf(state, sender).name} is no validator of the set in force; only those vote`);
   if (record.state !== 'Voting' || block.timestamp >= record.closesAt)
     throw new Refusal('TooLate', `the vote on proposal ${id} closed at ${new Date(record.closesAt).toISOString()}, or was decided before; it is ${record.state}`);
-  if (record.votes[sender] === approve) throw new Refusal('AlreadyVoted', `this validator ${approve ? 'approved' : 'rejected'} proposal ${id} already; one vote counts for each`);
+  if (record.votes[sender] === approve) {
+    const reason = `this validator ${approve ? 'approved' : 'rejected'} proposal ${id} already; one vote counts for each`;
+    if (protocolAt(state, block.height) < 2) throw new Refusal('AlreadyVoted', reason);
+    // Not thrown, so that its serial stays written (instructionOperations.ts).
+    return { outcome: 'refused', code: 'AlreadyVoted', reason: `${reason}, and none that it signed before this one` };
+  }
   const voted: ProposalRecord = { ...record, votes: { ...record.votes, [sender]: approve } };
   writeProposal(state, voted);
   const after = isDecided(state, block, voted) ? closeVote(state, block, voted) : voted;

@@ -123,6 +123,16 @@ describe.each([[1, 'Voted', 'Appealed'], [2, 'Stale', 'Stale']])('by version %i,
     expect(Object.values(chain.proposal(id).votes)).toEqual([true]);
   });
 
+  it.each(['itself', 'by a signature'])(`is ${voted} after the validator has said again, %s, what it had voted before`, (how) => {
+    carry(proposal());
+    const id = idOf(proposal());
+    const signed = (approve: boolean, later: number) => sign('proposal.vote', { proposal: id, approve }, VALIDATOR_KEYS[0]!, chain.header.timestamp + later);
+    chain.vote(id, [0], false);
+    const kept = signed(true, 1);
+    expect(how === 'itself' ? chain.vote(id, [0], false)[0] : carry(signed(false, 2))).toMatchObject({ outcome: 'refused', code: 'AlreadyVoted' });
+    expect(carry(kept, 'visitor').code).toBe(voted);
+  });
+
   it(`is ${appealed} as an appeal against a later decision`, () => {
     chain.registerArbitrators();
     const caseId = chain.run('bank', 'case.open', { category: 'Economic', respondent: keyOf('processor').publicKey, remedy: 'Compensation', subject: '', amount: BPI, claim: 'a test', evidence: [] }).transactionId;
