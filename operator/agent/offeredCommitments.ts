@@ -1,5 +1,6 @@
 // Commitments that nodes' own agents offer, handed on by who holds the account; where one has a TPM quote, the node is challenged first (ADR 18, ADR 21).
 import { isDeepStrictEqual } from 'node:util';
+import { boundedCache } from '../../api/boundedCache.js';
 import { evidenceFault } from '../../chain/client/tpmEvidence.js';
 import type { ChainClient } from '../../chain/client/types.js';
 import type { NodeCommitment, NodeRecord } from '../../chain/types.js';
@@ -19,6 +20,8 @@ const MOST_APART_MS = 160_000;
 const ANSWER_MS = 50_000;
 /** Whose agent gave no answer at all is not asked again before. */
 const SILENT_MS = 600_000;
+/** That are remembered: twice as many as a Kubernetes cluster can have. */
+const MOST_NODES = 10_000;
 
 export interface OfferedSources {
   client: Pick<ChainClient, 'head' | 'policySet'>;
@@ -41,8 +44,8 @@ interface Challenge {
  * everything else that is in it is between the node's key and the ledger.
  */
 export function offeredCommitments({ client, offer, named, challenge, now = () => performance.now() }: OfferedSources): CommitmentSource {
-  const handedOn = new Map<string, { at: number; signature: string; apartMs: number }>();
-  const challenges = new Map<string, Challenge>();
+  const handedOn = boundedCache<{ at: number; signature: string; apartMs: number }>(MOST_NODES);
+  const challenges = boundedCache<Challenge>(MOST_NODES);
 
   /** Undefined once the offer's quote answers the node's challenge. Throws CommitmentRefused 'BadOffer' where it is forged. */
   async function awaitedQuote(commitment: NodeCommitment): Promise<{ quiet: string; againMs: number } | undefined> {

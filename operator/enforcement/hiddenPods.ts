@@ -54,7 +54,8 @@ export class HiddenPods {
   look(node: string, summary: StatsSummary): HiddenPod[] {
     const before = this.#seen.get(node);
     const now = unknownIn(summary, this.known);
-    this.#seen.set(node, new Map(now.map(({ uid }) => [uid, (before?.get(uid) ?? 0) + 1])));
+    if (now.length === 0) this.#seen.delete(node);
+    else this.#seen.set(node, new Map(now.map(({ uid }) => [uid, (before?.get(uid) ?? 0) + 1])));
     return now.filter(({ uid }) => this.#times(node, uid) >= LOOKS && this.#times(node, uid) !== Infinity).slice(0, Math.max(0, MOST - this.#told(node)));
   }
 

@@ -46,6 +46,16 @@ function keepClaim(state: Overlay, meter: MeterRecord): void {
   writeMeter(state, { ...meter, participant, beats: 0, rounds: 0, answers: 0, answerMs: 0, owed });
 }
 
+/** What an account is still owed for all that have left: one meter, for every meter is written each hour. */
+export function addToClaim(state: Overlay, meter: MeterRecord): void {
+  const participant = `former/${meter.account}`;
+  const { earned = 0, owed = 0 } = meterOf(state, participant) ?? {};
+  writeMeter(state, { ...meter, participant, missed: 0, earned: countable(earned + meter.earned), owed: countable(owed + meter.owed) });
+}
+
+/** Far more than there is, and the most that a record can hold: rewards as high as a vote can set them must not end the chain. */
+export const countable = (amount: number): number => Math.min(amount, Number.MAX_SAFE_INTEGER);
+
 /** It is there: counted once a slot. False when it was counted before. */
 export function hear(state: Overlay, block: BlockContext, participant: string, account: string): boolean {
   const meter = openMeter(state, block, participant, account);
@@ -55,10 +65,10 @@ export function hear(state: Overlay, block: BlockContext, participant: string, a
   return true;
 }
 
-/** Of a node that leaves: stake is reckoned for the nodes that are there when an hour ends, so several could take turns on one. */
+/** Of a node that leaves: stake is reckoned for the nodes that are there when an hour ends, so several could take turns on one. The next of its name does not answer for the hours that it missed. */
 export function forfeitHour(state: Overlay, participant: string): void {
   const meter = meterOf(state, participant);
-  if (meter && meter.beats > 0) writeMeter(state, { ...meter, beats: 0 });
+  if (meter) writeMeter(state, { ...meter, beats: 0, missed: 0 });
 }
 
 export function writeMeter(state: Overlay, meter: MeterRecord): void {

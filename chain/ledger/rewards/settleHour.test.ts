@@ -8,7 +8,7 @@ import { Overlay } from '../state.js';
 import { EconomyWorld, economyGenesis, VALIDATORS } from '../testing/economyWorld.js';
 import { BPI, keyOf } from '../testing/testGenesis.js';
 import { currentHour, writeHour } from './hour.js';
-import { hear, meterOf, METERS, nodeParticipant, validatorParticipant, writeMeter } from './participants.js';
+import { forfeitHour, hear, meterOf, METERS, nodeParticipant, validatorParticipant, writeMeter } from './participants.js';
 
 const MINUTE = 60_000;
 let world: EconomyWorld;
@@ -124,6 +124,21 @@ it.each([
   expect(Math.floor((meterOf(world.state, participant)!.earned - begun.earned) / 5_000)).toBe(paid + 2);
 });
 
+it.each([[1, 2], [2, 1]])('by version %i, what is owed for two nodes that have left is in %i meters, and paid when the pools fill', (protocol, meters) => {
+  world = new EconomyWorld(economyGenesis({ ...(protocol === 1 ? {} : { protocol }), economy: { rewardPool: 0, insuranceFund: 0, parameters: { minimumStake: BPI } } }));
+  for (const name of ['a', 'b']) world.commitNode(name, 'owner-a');
+  for (let i = 0; i < 2; i++) hourOf({ 'node/a': owner('a'), 'node/b': owner('a') });
+  for (const name of ['a', 'b']) world.state.remove(stateKeys.node(name));
+  hour([]);
+  const claims = () => world.state.recordsOnce<MeterRecord>(METERS).filter(({ account }) => account === owner('a'));
+  const earned = claims().reduce((sum, claim) => sum + claim.earned, 0);
+  hour([]);
+  expect([claims().length, earned > 0]).toEqual([meters, true]);
+  move(world.state, { balance: keyOf('bank').publicKey }, { pool: 'mesh' }, BPI);
+  hour([]);
+  expect([claims(), balance('a'), world.isConserved()]).toEqual([[], 1_000 * BPI + earned, true]);
+});
+
 describe('absence', () => {
   const slashes = () => [...world.state.list('slash/')].map(([, text]) => JSON.parse(text) as SlashRecord);
 
@@ -135,6 +150,16 @@ describe('absence', () => {
     for (let i = 0; i < 2; i++) hour(['b']);
     expect(slashes()).toMatchObject([{ subject: 'node/a', offence: 'serviceUnavailability', percent: 15, amount: 150 * BPI }]);
     expect(world.isConserved()).toBe(true);
+  });
+
+  it('is not that of nodes which follow one another under a name', () => {
+    for (let i = 0; i < 26; i++) {
+      world.advance(MINUTE);
+      hear(world.state, world.block, 'node/a', owner('a'));
+      forfeitHour(world.state, 'node/a');
+      hour(['b']);
+    }
+    expect(slashes()).toEqual([]);
   });
 
   it('that an hour of presence breaks counts anew', () => {

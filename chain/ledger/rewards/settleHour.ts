@@ -14,7 +14,7 @@ import type { Overlay } from '../state.js';
 import { event, type SystemEvent } from '../systemEvent.js';
 import { watchCluster } from '../termination/watchCluster.js';
 import { assess, type Assessment } from './assess.js';
-import { accountBehind, HOUR_MS, meterOf, METERS, openMeter, validatorParticipant, writeMeter } from './participants.js';
+import { accountBehind, addToClaim, countable, HOUR_MS, meterOf, METERS, openMeter, validatorParticipant, writeMeter } from './participants.js';
 
 /** In this order: what the cluster has taken in comes before what it began with. */
 const PAYING_POOLS: readonly Pool[] = ['scheduling', 'mesh', 'storage', 'consensus', 'receipts', 'rewards'];
@@ -30,14 +30,18 @@ export function settleHour(state: Overlay, block: BlockContext, hour: HourRecord
   );
   const penalties: SlashRecord[] = [];
   const earned = assessments.map((one) => credited(one, state, block, hour, penalties));
+  const isNew = protocolAt(state, block.height) >= 2;
+  const claims: MeterRecord[] = [];
   let paid = 0;
   for (const { meter, left } of pay(state, earned)) {
     paid += meter.owed - left;
     const gone = accountBehind(state, block, meter.participant) !== meter.account;
-    if (gone && left === 0) state.remove(METERS + meter.participant);
+    if (gone && (left === 0 || isNew)) state.remove(METERS + meter.participant);
     else writeMeter(state, { ...meter, owed: left });
+    if (gone && left > 0 && isNew) claims.push({ ...meter, owed: left });
   }
-  if (protocolAt(state, block.height) >= 2) meterSilentValidators(state, block);
+  for (const claim of claims) addToClaim(state, claim);
+  if (isNew) meterSilentValidators(state, block);
   const active = assessments.filter((one) => one.active).length;
   watchCluster(state, block, hour, active);
   const of = new Date(hour.hour).toISOString();
@@ -97,9 +101,6 @@ function credited(
   }
   return { ...meter, missed: away ? 0 : missed, earned: countable(meter.earned + earned), owed: countable(meter.owed + earned) };
 }
-
-/** Far more than there is, and the most that a record can hold: rewards as high as a vote can set them must not end the chain. */
-const countable = (amount: number): number => Math.min(amount, Number.MAX_SAFE_INTEGER);
 
 /** In full while the pools last, else in proportion to what is owed; the rest stays owed and is paid first when the pools fill. */
 function pay(state: Overlay, meters: readonly MeterRecord[]): { meter: MeterRecord; left: number }[] {

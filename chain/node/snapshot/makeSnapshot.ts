@@ -10,6 +10,8 @@ import { linesOf, type SnapshotFiles } from './snapshotFiles.js';
 const PART_BYTES = 512 * 1024;
 /** Records read in one go: about a millisecond. */
 const SLICE = 500;
+/** Or fewer: the versions of a large policy set follow one another, and 500 of them are half of a validator's heap. */
+const SLICE_BYTES = 1024 * 1024;
 const BUFFERED_BYTES = 4 * 1024 * 1024;
 /** With more parts, snapshots become rarer in proportion: about 32 MiB. */
 const CHEAP_PARTS = 64;
@@ -87,13 +89,15 @@ export class SnapshotMaker {
   }
 }
 
-async function* slices(records: Iterable<StateRecord>): AsyncIterable<StateRecord[]> {
+export async function* slices(records: Iterable<StateRecord>): AsyncIterable<StateRecord[]> {
   let slice: StateRecord[] = [];
+  let bytes = 0;
   for (const record of records) {
     slice.push(record);
-    if (slice.length < SLICE) continue;
+    bytes += record[1].length;
+    if (slice.length < SLICE && bytes < SLICE_BYTES) continue;
     yield slice;
-    slice = [];
+    [slice, bytes] = [[], 0];
     await new Promise((resolve) => setImmediate(resolve));
   }
   yield slice;

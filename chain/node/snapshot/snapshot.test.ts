@@ -16,7 +16,7 @@ import { testSet } from '../testing/testSet.js';
 import { fetchSnapshot, type FetchOptions, type SnapshotSource } from './fetchSnapshot.js';
 import { IncomingSnapshot } from './incomingSnapshot.js';
 import { adoptInstalled, installSnapshot } from './installSnapshot.js';
-import { SnapshotMaker } from './makeSnapshot.js';
+import { slices, SnapshotMaker } from './makeSnapshot.js';
 import { verifyManifest, verifyPart, type SnapshotManifest, type StateRecord } from './manifest.js';
 import { SnapshotCatchUp } from './snapshotCatchUp.js';
 import { SnapshotFiles } from './snapshotFiles.js';
@@ -53,6 +53,12 @@ async function source(): Promise<{ chain: ChainState; manifest: SnapshotManifest
   return { chain, parts, manifest: { ...made, depth, parts: parts.map((_, index) => tree.part(depth, index)) } };
 }
 const isIn = (key: string, depth: number, index: number): boolean => SparseMerkleTree.fromEntries([[key, '']]).part(depth, index) !== null;
+
+it('large records are read a few at a time', async () => {
+  const lengths: number[] = [];
+  for await (const slice of slices(Array<StateRecord>(10).fill(['key', 'x'.repeat(400_000)]))) lengths.push(slice.length);
+  expect(lengths).toEqual([3, 3, 3, 1]);
+});
 
 interface Peer extends SnapshotSource {
   asked: number[];
