@@ -236,6 +236,7 @@ spec:
                         pattern: ^[0-9a-f]{128}$
             status:
               type: object
+              default: { observedGeneration: 0 } # Helm and Flux take an object without one for ready.
               properties:
                 state:
                   description: Draft until all parties have signed; Rejected when the ledger refused it; the others as on the ledger.

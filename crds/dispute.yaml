@@ -147,6 +147,7 @@ spec:
                       signature: { type: string, maxLength: 128, pattern: '^[0-9a-f]{128}$', description: 'Over case and grounds.' }
             status:
               type: object
+              default: { observedGeneration: 0 } # Helm and Flux take an object without one for ready.
               properties:
                 state:
                   description: Draft until its claimant signed; then as the court has it; Refused when the ledger did not take it.

@@ -371,6 +371,7 @@ spec:
                       pattern: ^[0-9]{1,9}(\.[0-9]{1,6})? BPI$
             status:
               type: object
+              default: { observedGeneration: 0 } # Helm and Flux take an object without one for ready.
               properties:
                 phase:
                   description: Pending until the ledger holds the registration; Degraded when validators or all nodes are missing.

@@ -151,6 +151,7 @@ spec:
                       signature: { type: string, maxLength: 128, pattern: '^[0-9a-f]{128}$', description: 'Ed25519 signature over the exception without its approvals, hex.' }
             status:
               type: object
+              default: { observedGeneration: 0 } # Helm and Flux take an object without one for ready.
               properties:
                 state:
                   description: Pending until the ledger answered; Refused when the ledger did not take this generation; Expired when its time is over.

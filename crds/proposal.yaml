@@ -210,6 +210,7 @@ spec:
                       signature: { type: string, maxLength: 128, pattern: '^[0-9a-f]{128}$', description: 'Over proposal and vote.' }
             status:
               type: object
+              default: { observedGeneration: 0 } # Helm and Flux take an object without one for ready.
               properties:
                 state:
                   description: Draft until its proposer signed; Passed waits for its timelock; Failed passed and could not be carried out any more; Annulled by the court; Refused when the ledger did not take it.

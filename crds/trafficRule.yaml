@@ -225,6 +225,7 @@ spec:
                     cure: { type: string, minLength: 1, maxLength: 512, description: What the user can do about a refusal. }
             status:
               type: object
+              default: { observedGeneration: 0 } # Helm and Flux take an object without one for ready.
               properties:
                 state:
                   description: Pending until the ledger answered; Refused when the ledger did not take this generation.

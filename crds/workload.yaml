@@ -171,6 +171,7 @@ spec:
                   items: { type: string, maxLength: 253, pattern: '^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$' }
             status:
               type: object
+              default: { observedGeneration: 0 } # Helm and Flux take an object without one for ready.
               properties:
                 state:
                   description: As on the ledger (agreement 1.3).

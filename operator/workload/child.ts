@@ -1,7 +1,7 @@
 // The Deployment or Job that a Workload owns, as the operator wants it.
 import type { Workload } from '../../api/index.js';
 import { API_VERSION, GENERATION_MARK, LABELS, TEMPLATE_MARK } from '../../api/labels.js';
-import { RESOURCES, type KubeObject, type ResourceType } from '../../kube/kubeObject.js';
+import { RESOURCES, type Job, type KubeObject, type ResourceType } from '../../kube/kubeObject.js';
 import { hashOfTemplate, podTemplate } from './podTemplate.js';
 
 /** Tries of a Job's pods before it fails. */
@@ -33,6 +33,16 @@ export function wantedChild(workload: Workload): KubeObject & { spec: Record<str
         : { parallelism: replicas, completions: replicas, backoffLimit: BACKOFF_LIMIT, template },
   };
 }
+
+/** Whatever others have written into its template when it was made, as a registry's mirror: that cannot be changed, and applying it again would fail. */
+export function isJobOf({ metadata, spec }: Job, workload: Workload): boolean {
+  const isCurrent = metadata.annotations?.[GENERATION_MARK] === String(workload.metadata.generation);
+  return workload.spec.kind === 'Job' && isCurrent && spec['parallelism'] === workload.spec.replicas && spec['backoffLimit'] === BACKOFF_LIMIT;
+}
+
+/** The Deployment of a former Workload of its name, as a restore from a backup leaves it. */
+export const isOrphanOf = ({ metadata }: KubeObject, workload: Workload): boolean =>
+  workload.spec.kind === 'Deployment' && metadata.labels?.[LABELS.workload] === workload.metadata.name && (metadata.ownerReferences ?? []).length === 0 && metadata.deletionTimestamp === undefined;
 
 export const isOwnedBy = ({ metadata }: KubeObject, { metadata: { uid } }: Workload): boolean =>
   metadata.ownerReferences?.some((owner) => owner.uid === uid) ?? false;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { FINALIZER, GENERATION_MARK, RUNTIME_LABELS } from '../../api/labels.js';
+import { FINALIZER, GENERATION_MARK, LABELS, RUNTIME_LABELS } from '../../api/labels.js';
 import { sample } from '../../api/testing/samples.js';
 import type { WorkloadState } from '../../chain/types.js';
 import type { Verdict } from '../../policy/types.js';
@@ -63,6 +63,28 @@ const ready = pod([{ type: 'Ready', status: 'True' }]);
 const done = [{ type: 'Complete', status: 'True' }];
 
 describe('plan', () => {
+  it.each<[string, object, string[]]>([
+    ['leaves alone a Job whose template others changed when it was made', {}, []],
+    ['puts back how many pods a Job runs at once', { parallelism: 99 }, ['apply']],
+  ])('%s', (_what, changed, steps) => {
+    const given = seen({ kind: 'Job', child: 'drifted' });
+    const { metadata, spec } = wantedChild(given.object);
+    expect(plan({ ...given, child: { metadata: { ...metadata, namespace: 'default' }, spec: { ...spec, template: {}, ...changed } } }).steps.map((step) => step.do)).toEqual(steps);
+  });
+
+  it.each<[string, Case, object, boolean, string[]]>([
+    ['adopts the Deployment of a former Workload of its name', {}, {}, false, ['apply']],
+    ['but none that has an owner', {}, { ownerReferences: [{ uid: 'other' }] }, false, []],
+    ['nor that of another Workload', {}, { labels: { [LABELS.workload]: 'other' } }, false, []],
+    ['nor its own that was let go', {}, {}, true, []],
+    ['nor a Job', { kind: 'Job' }, {}, false, []],
+  ])('%s', (_what, one, metadata, childIsApplied, steps) => {
+    const given = { ...seen({ ...one, child: 'theirs' }), childIsApplied };
+    Object.assign(given.child!.metadata, { labels: { [LABELS.workload]: given.object.metadata.name } }, metadata);
+    expect(plan(given).steps.map((step) => step.do)).toEqual(steps);
+    expect(status(given).conditions[1]!.reason === 'NameTaken').toBe(steps.length === 0);
+  });
+
   it.each<[string, string, object, Pod[], string]>([
     ['of an earlier generation that has had no pod', '0', {}, [], 'delete'],
     ['that has one', '0', {}, [ready], 'apply'],

@@ -6,7 +6,7 @@ import { hasFinalizer } from '../runtime/finalizers.js';
 import { othersOwn } from '../reconcile/carryOut.js';
 import { quiet, transaction, type Plan, type Step } from '../reconcile/plan.js';
 import { isInSync, planRegistration } from '../reconcile/registration.js';
-import { childResource, wantedChild } from './child.js';
+import { childResource, isJobOf, isOrphanOf, wantedChild } from './child.js';
 import type { SeenWorkload } from './gather.js';
 
 /** Pods and children tell when they change; this is for what they do not tell. */
@@ -67,12 +67,15 @@ function isStillborn({ object, child, pods }: SeenWorkload): boolean {
 function applying(seen: SeenWorkload): Step[] {
   const { object, record, child, childIsApplied } = seen;
   const isOver = object.spec.kind === 'Job' && isInSync(object, record) && ENDED.includes(record!.state);
-  if (childIsApplied || isOver) return [];
+  if (childIsApplied || isOver || (child && isJobOf(child as Job, object))) return [];
   return [isStillborn(seen) ? { do: 'delete', resource: childResource(object), object: child! } : { do: 'apply', resource: childResource(object), object: wantedChild(object), live: child }];
 }
 
+/** One that it has applied itself is not taken back: that was let go by a deletion which is not known here yet. */
+export const isNameTaken = ({ object, child, childIsOurs, childIsApplied }: SeenWorkload): boolean => child !== undefined && !childIsOurs && (childIsApplied || !isOrphanOf(child, object));
+
 export function plan(seen: SeenWorkload): Plan {
-  const { object, registration, record, refused, child, childIsOurs, preview } = seen;
+  const { object, registration, record, refused, child, preview } = seen;
   const { namespace, name, uid } = registration;
   const deleting = object.metadata.deletionTimestamp === undefined ? undefined : planDeletion(seen);
   if (deleting) return deleting;
@@ -85,7 +88,7 @@ export function plan(seen: SeenWorkload): Plan {
   });
   const refusedNow = refused !== undefined && !isInSync(object, record);
   if (object.metadata.deletionTimestamp !== undefined || refusedNow || record?.state === 'Slashed') return registered;
-  if (child && !childIsOurs) return quiet(othersOwn(object.spec.kind, object.metadata), LOOK_AGAIN_MS);
+  if (isNameTaken(seen)) return quiet(othersOwn(object.spec.kind, object.metadata), LOOK_AGAIN_MS);
   if (preview === null && !child) return { ...registered, why: NOT_ENFORCED };
   const { steps, againMs } = transition(seen);
   return { ...registered, steps: [...registered.steps, ...applying(seen), ...steps], ...(againMs === undefined ? {} : { againMs }) };

@@ -8,7 +8,7 @@ import { registrationConditions } from '../reconcile/registration.js';
 import type { StatusPart } from '../reconcile/resourceReconciler.js';
 import { isReady, type Deployment, type Pod } from '../../kube/kubeObject.js';
 import { stays } from '../scheduler/decide.js';
-import { NOT_ENFORCED, waitsFor } from './decide.js';
+import { isNameTaken, NOT_ENFORCED, waitsFor } from './decide.js';
 import { MAX_DECISIONS, type SeenWorkload } from './gather.js';
 
 const MAX_MESSAGE = 4_096;
@@ -37,10 +37,10 @@ function isRolledOut({ object, child, childIsApplied }: SeenWorkload): boolean {
 }
 
 function hindrance(seen: SeenWorkload): string | undefined {
-  const { object, child, childIsOurs, preview, refused } = seen;
+  const { object, preview, refused } = seen;
   if (refused) return refused.reason;
   if (object.metadata.deletionTimestamp !== undefined && seen.pods.length > 0) return waitsFor(seen);
-  if (child && !childIsOurs) return othersOwn(object.spec.kind, object.metadata);
+  if (isNameTaken(seen)) return othersOwn(object.spec.kind, object.metadata);
   const against = preview?.decision === 'refuse' ? preview.message : undefined;
   return refusal(seen) ?? cutOff(seen) ?? waiting(seen) ?? against ?? idleJob(seen);
 }
@@ -60,6 +60,7 @@ function message(seen: SeenWorkload): string {
 function whyNotReady(seen: SeenWorkload, ready: number): string | undefined {
   const { object, preview } = seen;
   if (object.metadata.deletionTimestamp !== undefined) return 'BeingDeleted';
+  if (isNameTaken(seen)) return 'NameTaken';
   if (cutOff(seen)) return 'CutOff';
   if (ready >= object.spec.replicas) return isRolledOut(seen) ? undefined : 'RollingOut';
   if (preview === null) return 'NamespaceNotEnforced';

@@ -20,6 +20,6 @@ export function operatorsMarks({ user, object, oldObject }: Change, { operatorUs
   return (['labels', 'annotations'] as const).flatMap((kind) => {
     const [before, after] = [oldObject?.metadata?.[kind] ?? {}, object?.metadata?.[kind] ?? {}];
     const changed = Object.keys({ ...before, ...after }).filter((key) => key.startsWith(`runtime.${GROUP}/`) && before[key] !== after[key]);
-    return changed.map((key) => guard('OperatorLabel', `${KINDS[kind]} ${key} is written by ${operatorUser} only, not by ${user}`, `leave the ${KINDS[kind]} as it is`));
+    return changed.map((key) => guard('OperatorLabel', `${KINDS[kind]} ${key} is written by ${operatorUser} only, not by ${user}`, oldObject ? `leave the ${KINDS[kind]} as it is` : `leave the ${KINDS[kind]} out; the operator writes what a pod needs`));
   });
 }

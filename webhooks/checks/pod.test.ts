@@ -190,6 +190,17 @@ describe('checkPod on UPDATE', () => {
     expect(await update(4_000, 4_100, testContext().operatorUser)).toBeUndefined();
   });
 
+  it.each<[phase: string, finalizers: string[], guards: string[] | undefined]>([
+    ['Succeeded', [], undefined],
+    ['Running', [], ['ChangedAfterAdmission']],
+    ['Failed', ['job'], ['ChangedAfterAdmission']],
+  ])('another image in a pod that is %s, and keeps the finalizers %j: %j', async (phase, finalizers, guards) => {
+    const { metadata, spec } = testPod();
+    const oldObject = { metadata: { ...metadata, finalizers: ['job'] }, spec, status: { phase } };
+    const object = { ...oldObject, metadata: { ...metadata, finalizers }, spec: { ...spec, containers: [{ name: 'main', image: 'mirror/other' }] } };
+    expect((await checkPod(testRequest({ operation: 'UPDATE', object, oldObject }), testContext()))?.guards.map(({ name }) => name)).toEqual(guards);
+  });
+
   it('refuses a mark by which a pod that breaks the law would go on for longer', async () => {
     const since = (time: string) => testPod({ metadata: { ...testPod().metadata, annotations: { 'runtime.enc.metanode.io/since': time } } });
     const change = { operation: 'UPDATE' as const, object: since('2026-11-23T12:04:00Z'), oldObject: since('2026-11-23T12:00:00Z') };

@@ -39,6 +39,14 @@ async function changeGuards(request: AdmissionRequest, context: CheckContext): P
   return guards.length > 0 ? guards : relabelGuards(request, context);
 }
 
+/** A pod that has ended never runs again, so a finalizer may be taken off it whatever image another webhook writes into it meanwhile. */
+function asLetGo(request: AdmissionRequest): AdmissionRequest {
+  const { object, oldObject } = request;
+  const { phase = '' } = (oldObject?.['status'] ?? {}) as { phase?: string };
+  const isFreed = (object?.metadata?.finalizers ?? []).length < (oldObject?.metadata?.finalizers ?? []).length;
+  return isFreed && ['Succeeded', 'Failed'].includes(phase) ? { ...request, object: { ...object, spec: oldObject!.spec! } } : request;
+}
+
 async function updatedPod(request: AdmissionRequest, context: CheckContext): Promise<AdmissionFacts | null> {
   const pod = podOf(request);
   const before = (request.oldObject ?? {}) as PodLike;
@@ -54,7 +62,7 @@ async function updatedPod(request: AdmissionRequest, context: CheckContext): Pro
 }
 
 /** An update that changes nothing a verdict was given for is not a new question and leaves no receipt. */
-export const checkPod: Check = (request, context) => (request.operation === 'CREATE' ? createdPod(request, context) : updatedPod(request, context));
+export const checkPod: Check = (request, context) => (request.operation === 'CREATE' ? createdPod(request, context) : updatedPod(asLetGo(request), context));
 
 /** Conditions that no pod can leave to others. */
 const KUBERNETES_OWN = ['Ready', 'ContainersReady', 'Initialized', 'PodScheduled', 'PodReadyToStartContainers', 'DisruptionTarget', 'PodResizePending', 'PodResizeInProgress', 'AllContainersRestarting'];
