@@ -12,8 +12,14 @@ const withoutHash = ({ terms }: AgreementSpec): string[] => terms.requiredPolici
 
 /** `terms.policyHashes` for the policies in these files and folders. Throws CliError when one is not there, or is not what the agreement or its signatures are for. */
 export function agreedHashes(spec: AgreementSpec, files: readonly string[]): Record<string, string> {
-  const { policies } = policiesOf(readManifests(FLAG, files, { uniqueKeys: true }).filter(({ kind }) => kind === 'BisoPolicy'));
-  const hashes = new Map(policies.map((policy) => [policy.name, hashOfJson(policy.spec)]));
+  const hashes = new Map<string, string>();
+  for (const manifest of readManifests(FLAG, files, { isSigned: true }).filter(({ kind }) => kind === 'BisoPolicy')) {
+    for (const { name, spec: text } of policiesOf([manifest]).policies) {
+      const hash = hashOfJson(text);
+      if (spec.terms.requiredPolicies.includes(name) && (hashes.get(name) ?? hash) !== hash) throw new CliError(`${FLAG}: ${manifest.file} has a second text of BisoPolicy ${name}; name only the file that you have read`);
+      hashes.set(name, hash);
+    }
+  }
   const absent = spec.terms.requiredPolicies.filter((name) => !hashes.has(name));
   if (absent.length > 0) throw new CliError(`${FLAG}: has no BisoPolicy ${absent.join(', ')}, which the agreement requires; name the file of each`);
   const other = otherThanAgreed(spec.terms, (name) => hashes.get(name));

@@ -75,6 +75,8 @@ describe('kubectl enc agreement', () => {
 
     it('signs for no text that says a thing twice', async () => expect(await (await signing()).bank('twice.yaml')).toEqual({ exitCode: 2, text: expect.stringMatching(/keys must be unique/) as string }));
 
+    it('does not choose among two texts of a name', async () => expect(await (await signing()).bank('strict.yaml', 'weak.yaml')).toEqual({ exitCode: 2, text: expect.stringMatching(/weak\.yaml has a second text/) as string }));
+
     it('needs each that is required', async () => expect(await (await signing()).bank('other.yaml')).toEqual({ exitCode: 2, text: expect.stringMatching(/has no BisoPolicy geographic-data-sovereignty/) as string }));
 
     it('warns who signs without, and does not make that signature void', async () => {

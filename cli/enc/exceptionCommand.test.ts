@@ -56,9 +56,9 @@ describe('kubectl enc exception sign', () => {
     }
   });
 
-  it.each([[-1, ['is past']], [30, []], [400, ['more than 366 days ahead']]])('warns if the validators would not take an end in %i days', async (days, says) => {
+  it.each<[number, string[], object?]>([[-1, ['is past']], [30, []], [400, ['more than 366 days ahead']], [1, ['more than 12 hours ahead'], { targets: [], breakGlass: { cluster: 'eu' } }]])('warns if the validators would not take an end in %i days', async (days, says, more = {}) => {
     const exception = sample('PolicyException');
-    const folder = temporaryFolder({ 'a.yaml': stringify({ ...exception, spec: { ...exception.spec, expiresAt: new Date(Date.now() + days * 86_400_000).toISOString() } }) });
+    const folder = temporaryFolder({ 'a.yaml': stringify({ ...exception, spec: { ...exception.spec, ...more, expiresAt: new Date(Date.now() + days * 86_400_000).toISOString() } }) });
     warnings.length = 0;
     expect(await sign(path.join(folder, 'a.yaml'), '--key', prepared().at('dpo'))).toMatchObject({ exitCode: 0 });
     expect(warnings).toEqual(says.map((part) => expect.stringContaining(part) as string));

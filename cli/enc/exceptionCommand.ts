@@ -10,6 +10,9 @@ import { remark } from '../runProgram.js';
 import { readObjectFile, writeObjectFile } from './objectFile.js';
 import type { Print } from './options.js';
 
+/** The longest that any EncCluster lets the glass be broken for. */
+const LONGEST_GLASS_MS = 12 * 3_600_000;
+
 export function addExceptionCommand(program: Command, print: Print): void {
   program
     .command('exception')
@@ -31,6 +34,8 @@ function sign(file: string, { key, output }: { key: string; output?: string }, p
   const spec = signException(name, withDefaults('PolicyException', exception.spec), pair);
   const fault = timeFault(name, spec, Date.now());
   if (fault) remark(`warning: ${oneLine(fault.message)}`);
+  if (spec.breakGlass && Date.parse(spec.expiresAt) - Date.now() > LONGEST_GLASS_MS)
+    remark(`warning: spec.expiresAt ${spec.expiresAt} is more than 12 hours ahead: the validators refuse this now, and whoever keeps it can break the glass shortly before then`);
   document.setIn(['spec', 'approvals'], document.createNode(spec.approvals));
   return writeObjectFile(source, output, { print, line: `${pair.publicKey} signed PolicyException ${name}, hash ${exceptionHash(name, spec)}, until ${spec.expiresAt}\nwritten to ${output}` });
 }

@@ -12,6 +12,7 @@ describe('yamlDocuments', () => {
     ['line ends of Windows', 'a: 1\r\nb: |\r\n  x\r\n', [{ a: 1, b: 'x\n' }]],
     ['JSON', '{"a": [1]}', [{ a: [1] }]],
     ['JSON objects that follow one another', '{"a": "\\"}{"}{"b": [{}, {}]}\n{\n  "c": 3\n}\n', [{ a: '"}{' }, { b: [{}, {}] }, { c: 3 }]],
+    ['JSON, and nothing of a comment after it', '{"a": 1}\n# formerly: {} {"a": 2}', [{ a: 1 }]],
     ['YAML after JSON', '{"a": 1}\n---\nb: x}{y', [{ a: 1 }, { b: 'x}{y' }]],
     ['merged maps, as the API server gets them', 'base: &base { privileged: true }\nown: { <<: *base, name: a }', [{ base: { privileged: true }, own: { privileged: true, name: 'a' } }]],
     ['yes and no as kubectl does, and no more of YAML 1.1', 'a: [yes, Off, N, "no", not, 12:30, 2026-01-01T00:00:00Z]', [{ a: [true, false, false, 'no', 'not', '12:30', '2026-01-01T00:00:00Z'] }]],
@@ -36,6 +37,15 @@ describe('yamlDocuments', () => {
     expect(() => yamlDocuments('FILE', file(text))).toThrow(CliError);
     expect(() => yamlDocuments('FILE', file(text))).toThrow(message);
   });
+
+  it.each([
+    ['an escape that paints over a line', 'a: [EU, US]\n#\x1b[A\x1b[2Ka: [EU]', /line 2 has the character U\+001B, /],
+    ['a line that is turned round', 'a: x\u202ey', /line 1 has the character U\+202E, /],
+    ['a merge behind a tag', 'a: 1\n! "<<": { a: 2 }', /line 2 has a tag/],
+    ['a key that is there twice by an alias', '&k a: 1\n*k : 2', /line 2 has a key that is no plain text/],
+  ])('refuses %s in what is to be signed', (_name, text, message) => expect(() => yamlDocument(file(text), 'a case')).toThrow(message));
+
+  it('takes a merge as yq writes it', () => expect(yamlDocument(file('!!merge <<: { a: 1 }\nb: 2'), 'a case').value).toEqual({ a: 1, b: 2 }));
 
   it('refuses a key that is there twice in what is to be signed', () => {
     expect(() => yamlDocument(file('a: 1\na: 2'), 'a case')).toThrow(/Map keys must be unique at line 2, column 1$/);

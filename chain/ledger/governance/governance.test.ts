@@ -405,6 +405,7 @@ describe('refused', () => {
       chain.pass(7 * DAY);
       return chain.vote(id, [0])[0]!;
     }],
+    ["a title that is another's id", 'InvalidProposal', () => new GovernedChain(governedGenesis({ protocol: 2 })).run('bank', 'proposal.submit', { title: unknown, reason: 'a test', content: parameter() })],
     ['an empty change', 'InvalidProposal', () => chain.propose(parameter({} as never))],
     ['unbonding before an appeal could end', 'LocksOutReversal', () => chain.propose(parameter({ unbondingMs: DAY } as never))],
     ['a deposit that no quorum could pay to undo it', 'LocksOutReversal', () => {

@@ -16,6 +16,8 @@ const MAX_OPEN = 64;
 const MAX_OPEN_EACH = 8;
 
 function submit({ id, payload: { title, reason, content }, body: { sender }, state, block }: Operation<'proposal.submit'>): Effect {
+  // Its receipt goes by the title, those of votes by the id.
+  if (/^[0-9a-f]{64}$/.test(title) && protocolAt(state, block.height) >= 2) throw new Refusal('InvalidProposal', 'title: has the form of an id of a proposal; say in words what is proposed');
   const open = openProposals(state);
   const own = open.filter((other) => proposalOf(state, other).proposer === sender).length;
   const isFull = open.length >= MAX_OPEN && !(protocolAt(state, block.height) >= 2 && validatorsInForce(state, block).some(({ ed25519PublicKey }) => ed25519PublicKey === sender));
@@ -65,7 +67,7 @@ function vote({ payload: { proposal: id, approve }, body: { sender }, state, blo
     const reason = `this validator ${approve ? 'approved' : 'rejected'} proposal ${id} already; one vote counts for each`;
     if (protocolAt(state, block.height) < 2) throw new Refusal('AlreadyVoted', reason);
     // Not thrown, so that its serial stays written (instructionOperations.ts).
-    return { outcome: 'refused', code: 'AlreadyVoted', reason: `${reason}, and none that it signed before this one` };
+    return { outcome: 'refused', code: 'AlreadyVoted', reason };
   }
   const voted: ProposalRecord = { ...record, votes: { ...record.votes, [sender]: approve } };
   writeProposal(state, voted);

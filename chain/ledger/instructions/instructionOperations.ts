@@ -1,5 +1,6 @@
 // Carries out what a party has signed and somebody else brings: as if the party had sent it, once, and in the order it was signed in (agreement 5.2, 9; resources Proposal and Dispute).
 import { instructionId, instructionSubject, isSignedBySigner } from '../../client/instructions.js';
+import { governanceKeys } from '../../governanceTypes.js';
 import { instructionKey, type InstructionType, type SignedInstruction } from '../../instructionTypes.js';
 import { accountOf } from '../accounts/money.js';
 import { caseOf } from '../court/caseLife.js';
@@ -8,6 +9,7 @@ import { proposalOperations } from '../governance/proposalOperations.js';
 import { Refusal } from '../ledgerError.js';
 import type { Effect, Operation, OperationKind, OperationTable } from '../operation.js';
 import { protocolAt } from '../protocol/protocol.js';
+import { validatorsInForce } from '../staking/validatorsInForce.js';
 import type { Overlay } from '../state.js';
 import { LEDGER_ACTOR } from '../systemEvent.js';
 
@@ -30,7 +32,11 @@ function mustBeOfThisTier(state: Overlay, instruction: SignedInstruction): void 
 function voteItself(operation: Operation<'proposal.vote'>): Effect {
   const { payload, body, state, block } = operation;
   const key = instructionKey(payload.proposal, body.sender);
-  if (protocolAt(state, block.height) >= 2) state.write(key, { serial: Math.max(lastSerial(state, key), block.timestamp) });
+  if (protocolAt(state, block.height) < 2) return kinds['proposal.vote'].execute(operation);
+  state.write(key, { serial: Math.max(lastSerial(state, key), block.timestamp) });
+  // Votes are signed under a proposal that is only a file yet, too. Not thrown, so that the serial stays written.
+  if (state.get(governanceKeys.proposal(payload.proposal)) === undefined && validatorsInForce(state, block).some(({ ed25519PublicKey }) => ed25519PublicKey === body.sender))
+    return { outcome: 'refused', code: 'UnknownProposal', reason: `proposal ${payload.proposal} is not on the ledger; votes on it that this validator signed before this block's time will not count` };
   return kinds['proposal.vote'].execute(operation);
 }
 

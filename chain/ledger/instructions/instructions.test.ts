@@ -133,6 +133,14 @@ describe.each([[1, 'Voted', 'Appealed'], [2, 'Stale', 'Stale']])('by version %i,
     expect(carry(kept, 'visitor').code).toBe(voted);
   });
 
+  it(`is ${voted} after the validator has voted otherwise while the proposal was only a file`, () => {
+    const id = idOf(proposal());
+    const kept = sign('proposal.vote', { proposal: id, approve: true }, VALIDATOR_KEYS[0]!, chain.header.timestamp + 1);
+    expect(chain.vote(id, [0], false)).toMatchObject([{ outcome: 'refused', code: 'UnknownProposal' }]);
+    carry(proposal());
+    expect(carry(kept, 'visitor').code).toBe(voted);
+  });
+
   it(`is ${appealed} as an appeal against a later decision`, () => {
     chain.registerArbitrators();
     const caseId = chain.run('bank', 'case.open', { category: 'Economic', respondent: keyOf('processor').publicKey, remedy: 'Compensation', subject: '', amount: BPI, claim: 'a test', evidence: [] }).transactionId;
