@@ -52,8 +52,11 @@ export function overwrittenByMerge(document: Document): Doubt | undefined {
   let found: Doubt | undefined;
   visit(document, {
     Map(_, { items }) {
+      const last = items.findLastIndex(isMerge);
+      // Each alias that is read costs a walk through the document.
+      if (last < 1) return;
       const before = new Map<string, unknown>();
-      for (const pair of items.slice(0, items.findLastIndex(isMerge) + 1)) {
+      for (const pair of items.slice(0, last + 1)) {
         const members = isMerge(pair) ? Object.entries(Object.assign({}, ...[read(pair.value)].flat().toReversed()) as object) : [[String(read(pair.key)), read(pair.value)] as const];
         const [key] = (isMerge(pair) && members.find(([name, value]) => before.has(name) && !isDeepStrictEqual(before.get(name), value))) || [];
         if (key !== undefined) found ??= { offset: (pair.key as ParsedNode).range[0], what: `merges in another "${key}" than stands before it, and kubectl would take the merged one; write one << at the top of its map` };

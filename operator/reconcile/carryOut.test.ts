@@ -82,8 +82,10 @@ describe('the template of a Deployment', () => {
   it.each([
     ['somebody has changed it', object],
     ['the Workload has changed', former],
-    ['the operator was upgraded', { metadata: { name: 'web' } }],
+    ['the operator was upgraded', { metadata: { name: 'web', ownerReferences: object.metadata.ownerReferences ?? [] } }],
   ])('keeps what others have added when %s', async (_when, live) => expect(await written(live)).toEqual([object]));
+
+  it('is replaced whole when it is adopted', async () => expect(await written({ metadata: { ...object.metadata, ownerReferences: [] } })).toEqual(whole));
 
   const rolledBack = { metadata: { ...object.metadata, generation: 3, annotations: former.metadata.annotations ?? {} } };
 

@@ -19,3 +19,6 @@ export async function replaceTemplate(api: Pick<KubeApi, 'patch'>, wanted: KubeO
   const kept = managedFields.filter(({ manager, operation, fieldsV1 }) => (manager === FIELD_MANAGER && operation === 'Apply') || !fieldsV1?.['f:spec']?.['f:template']);
   await replace('/metadata/managedFields', kept);
 }
+
+/** Nothing is kept of what whoever made it has written into its template. */
+export const isAdopted = ({ metadata }: KubeObject): boolean => (metadata.ownerReferences ?? []).length === 0;

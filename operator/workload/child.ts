@@ -1,7 +1,8 @@
 // The Deployment or Job that a Workload owns, as the operator wants it.
+import { isDeepStrictEqual } from 'node:util';
 import type { Workload } from '../../api/index.js';
 import { API_VERSION, GENERATION_MARK, LABELS, TEMPLATE_MARK } from '../../api/labels.js';
-import { RESOURCES, type Job, type KubeObject, type ResourceType } from '../../kube/kubeObject.js';
+import { RESOURCES, type Deployment, type Job, type KubeObject, type ResourceType } from '../../kube/kubeObject.js';
 import { hashOfTemplate, podTemplate } from './podTemplate.js';
 
 /** Tries of a Job's pods before it fails. */
@@ -11,6 +12,8 @@ const BACKOFF_LIMIT = 3;
 const ALL_AT_ONCE = { strategy: { type: 'RollingUpdate', rollingUpdate: { maxSurge: '100%' } } };
 
 export const childResource = ({ spec }: Workload): ResourceType => RESOURCES[spec.kind];
+
+const selectorOf = ({ metadata }: Workload) => ({ matchLabels: { [LABELS.workload]: metadata.name } });
 
 export function wantedChild(workload: Workload): KubeObject & { spec: Record<string, unknown> } {
   const { name, namespace, uid = '', generation = 0 } = workload.metadata;
@@ -29,7 +32,7 @@ export function wantedChild(workload: Workload): KubeObject & { spec: Record<str
     },
     spec:
       kind === 'Deployment'
-        ? { replicas, paused: false, selector: { matchLabels: { [LABELS.workload]: name } }, template, ...(LABELS.podGroup in template.metadata.labels && ALL_AT_ONCE) }
+        ? { replicas, paused: false, selector: selectorOf(workload), template, ...(LABELS.podGroup in template.metadata.labels && ALL_AT_ONCE) }
         : { parallelism: replicas, completions: replicas, backoffLimit: BACKOFF_LIMIT, template },
   };
 }
@@ -41,8 +44,10 @@ export function isJobOf({ metadata, spec }: Job, workload: Workload): boolean {
 }
 
 /** The Deployment of a former Workload of its name, as a restore from a backup leaves it. */
-export const isOrphanOf = ({ metadata }: KubeObject, workload: Workload): boolean =>
-  workload.spec.kind === 'Deployment' && metadata.labels?.[LABELS.workload] === workload.metadata.name && (metadata.ownerReferences ?? []).length === 0 && metadata.deletionTimestamp === undefined;
+export function isOrphanOf({ metadata, spec }: Deployment | Job, workload: Workload): boolean {
+  const isFree = (metadata.ownerReferences ?? []).length === 0 && metadata.deletionTimestamp === undefined;
+  return workload.spec.kind === 'Deployment' && isFree && isDeepStrictEqual(spec['selector'], selectorOf(workload));
+}
 
 export const isOwnedBy = ({ metadata }: KubeObject, { metadata: { uid } }: Workload): boolean =>
   metadata.ownerReferences?.some((owner) => owner.uid === uid) ?? false;

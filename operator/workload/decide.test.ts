@@ -72,15 +72,17 @@ describe('plan', () => {
     expect(plan({ ...given, child: { metadata: { ...metadata, namespace: 'default' }, spec: { ...spec, template: {}, ...changed } } }).steps.map((step) => step.do)).toEqual(steps);
   });
 
+  it('records the end of a Job without applying it again, which may fail', () => expect(did({ kind: 'Job', child: 'drifted', state: 'Running', conditions: done })).toEqual(['workload.transition']));
+
   it.each<[string, Case, object, boolean, string[]]>([
     ['adopts the Deployment of a former Workload of its name', {}, {}, false, ['apply']],
-    ['but none that has an owner', {}, { ownerReferences: [{ uid: 'other' }] }, false, []],
-    ['nor that of another Workload', {}, { labels: { [LABELS.workload]: 'other' } }, false, []],
+    ['but none that has an owner', {}, { metadata: { ownerReferences: [{ uid: 'other' }] } }, false, []],
+    ['nor one of other pods', {}, { spec: { selector: { matchLabels: { [LABELS.workload]: 'other' } } } }, false, []],
     ['nor its own that was let go', {}, {}, true, []],
     ['nor a Job', { kind: 'Job' }, {}, false, []],
-  ])('%s', (_what, one, metadata, childIsApplied, steps) => {
+  ])('%s', (_what, one, changed, childIsApplied, steps) => {
     const given = { ...seen({ ...one, child: 'theirs' }), childIsApplied };
-    Object.assign(given.child!.metadata, { labels: { [LABELS.workload]: given.object.metadata.name } }, metadata);
+    Object.assign(given.child!, { spec: { selector: { matchLabels: { [LABELS.workload]: given.object.metadata.name } } } }, changed);
     expect(plan(given).steps.map((step) => step.do)).toEqual(steps);
     expect(status(given).conditions[1]!.reason === 'NameTaken').toBe(steps.length === 0);
   });

@@ -68,7 +68,8 @@ function applying(seen: SeenWorkload): Step[] {
   const { object, record, child, childIsApplied } = seen;
   const isOver = object.spec.kind === 'Job' && isInSync(object, record) && ENDED.includes(record!.state);
   if (childIsApplied || isOver || (child && isJobOf(child as Job, object))) return [];
-  return [isStillborn(seen) ? { do: 'delete', resource: childResource(object), object: child! } : { do: 'apply', resource: childResource(object), object: wantedChild(object), live: child }];
+  if (isStillborn(seen)) return [{ do: 'delete', resource: childResource(object), object: child! }];
+  return ended(seen) ? [] : [{ do: 'apply', resource: childResource(object), object: wantedChild(object), live: child }];
 }
 
 /** One that it has applied itself is not taken back: that was let go by a deletion which is not known here yet. */

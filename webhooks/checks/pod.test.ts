@@ -190,15 +190,16 @@ describe('checkPod on UPDATE', () => {
     expect(await update(4_000, 4_100, testContext().operatorUser)).toBeUndefined();
   });
 
-  it.each<[phase: string, finalizers: string[], guards: string[] | undefined]>([
-    ['Succeeded', [], undefined],
-    ['Running', [], ['ChangedAfterAdmission']],
-    ['Failed', ['job'], ['ChangedAfterAdmission']],
-  ])('another image in a pod that is %s, and keeps the finalizers %j: %j', async (phase, finalizers, guards) => {
+  it.each<[phase: string, finalizers: string[], user: string, guards: string[] | undefined]>([
+    ['Succeeded', [], 'alice', undefined],
+    ['Running', [], 'alice', ['ChangedAfterAdmission']],
+    ['Failed', ['job'], 'alice', ['ChangedAfterAdmission']],
+    ['Failed', [], 'operator', ['OperatorElsewhere']],
+  ])('another image in a pod that is %s, and keeps the finalizers %j, by %s: %j', async (phase, finalizers, user, guards) => {
     const { metadata, spec } = testPod();
     const oldObject = { metadata: { ...metadata, finalizers: ['job'] }, spec, status: { phase } };
     const object = { ...oldObject, metadata: { ...metadata, finalizers }, spec: { ...spec, containers: [{ name: 'main', image: 'mirror/other' }] } };
-    expect((await checkPod(testRequest({ operation: 'UPDATE', object, oldObject }), testContext()))?.guards.map(({ name }) => name)).toEqual(guards);
+    expect((await checkPod(testRequest({ operation: 'UPDATE', user, object, oldObject }), testContext()))?.guards.map(({ name }) => name)).toEqual(guards);
   });
 
   it('refuses a mark by which a pod that breaks the law would go on for longer', async () => {

@@ -39,7 +39,7 @@ async function changeGuards(request: AdmissionRequest, context: CheckContext): P
   return guards.length > 0 ? guards : relabelGuards(request, context);
 }
 
-/** A pod that has ended never runs again, so a finalizer may be taken off it whatever image another webhook writes into it meanwhile. */
+/** A finalizer may be taken off a pod that has ended, whatever image another webhook writes into it meanwhile: the ledger places no pod with another spec. */
 function asLetGo(request: AdmissionRequest): AdmissionRequest {
   const { object, oldObject } = request;
   const { phase = '' } = (oldObject?.['status'] ?? {}) as { phase?: string };
@@ -53,7 +53,7 @@ async function updatedPod(request: AdmissionRequest, context: CheckContext): Pro
   const hasOtherSpec = !isDeepStrictEqual(before.spec, pod.spec);
   const byOperator = hasOtherSpec && request.user === context.operatorUser ? [operatorElsewhere(`${request.user} changes more of a pod than its labels and annotations`)] : [];
   const anywhere = [...operatorsMarks(request, context), ...byOperator];
-  const guards = [...(await changeGuards(request, context)), ...anywhere];
+  const guards = [...(await changeGuards(asLetGo(request), context)), ...anywhere];
   if (guards.length === 0 && !hasOtherSpec) return null;
   const enforcement = await enforcementOf(request.namespace, context);
   if (!enforcement) return hasOtherSpec || anywhere.length > 0 ? podOutside(request, context, anywhere) : null;
@@ -62,7 +62,7 @@ async function updatedPod(request: AdmissionRequest, context: CheckContext): Pro
 }
 
 /** An update that changes nothing a verdict was given for is not a new question and leaves no receipt. */
-export const checkPod: Check = (request, context) => (request.operation === 'CREATE' ? createdPod(request, context) : updatedPod(asLetGo(request), context));
+export const checkPod: Check = (request, context) => (request.operation === 'CREATE' ? createdPod(request, context) : updatedPod(request, context));
 
 /** Conditions that no pod can leave to others. */
 const KUBERNETES_OWN = ['Ready', 'ContainersReady', 'Initialized', 'PodScheduled', 'PodReadyToStartContainers', 'DisruptionTarget', 'PodResizePending', 'PodResizeInProgress', 'AllContainersRestarting'];
