@@ -1,7 +1,7 @@
 // What clients make a server hold in memory, requests that are not answered yet and answers that are not taken yet: past a number of bytes the oldest is cut off.
 import type { IncomingMessage, ServerResponse } from 'node:http';
 
-const MAX_BYTES = 256 * 1024 * 1024;
+const MAX_BYTES = 128 * 1024 * 1024;
 
 type Answer = Pick<ServerResponse, 'destroy' | 'destroyed' | 'once'>;
 

@@ -62,6 +62,8 @@ export interface AffectedWorkloads {
   list: { pod: ObjectReference; from: string; to: string }[];
   /** What rules say of a pod's node, or of the flow to it, was too dear to ask; since protocol version 2, for version 1 never asks it. */
   withoutNodes?: true;
+  /** How many more run, which were too large to be evaluated with the others; since protocol version 2. */
+  leftOut?: number;
 }
 export interface ProposalRecord {
   id: string;

@@ -233,6 +233,7 @@ spec:
                   properties:
                     evaluated: { type: integer, format: int64, minimum: 0 }
                     changed: { type: integer, format: int64, minimum: 0 }
+                    leftOut: { type: integer, format: int64, minimum: 0, description: 'Further running pods, which were too large to be evaluated with the others.' }
                     withoutNodes: { type: boolean, description: 'What rules say of their nodes was not asked, so more may change: run kubectl enc diff-policy.' }
                     pods:
                       description: The first of those that change.

@@ -86,14 +86,23 @@ function compile(text: string, use: ExpressionUse, functions: Functions): Compil
 /** Every version of a policy set has mostly the expressions of the one before. Only policy sets keep them alive: anybody can propose others, and each can take megabytes. */
 const MAX_REMEMBERED = 4_096;
 const remembered = new Map<string, WeakRef<Compilation>>();
+/** What a new WeakRef names stays alive for that turn of the event loop (ECMA-262, AddToKeptObjects), in which a whole block is executed. */
+const MAX_BYTES_A_TURN = 32 * 2 ** 20;
+let bytesThisTurn = 0;
+
+/** About the most heap that it takes compiled: each node of its tree has a word or sign of its own, and there are at most 300. Validators refuse policies by this. */
+export const compiledBytes = (text: string): number => 4_096 + 600 * Math.min(300, text.match(/\w+|\S/g)?.length ?? 0);
 
 /** `position` is the offset in the text at which it goes wrong. Compiled once for each text that is in use. */
 export function compileExpression(text: string, use: ExpressionUse = 'requirement', functions: Functions = 'own'): Compilation {
   const key = `${use} ${functions} ${text}`;
   const known = remembered.get(key)?.deref();
   if (known) return known;
-  if (remembered.size >= MAX_REMEMBERED) remembered.delete(remembered.keys().next().value!);
   const compilation = compile(text, use, functions);
+  if (bytesThisTurn > MAX_BYTES_A_TURN) return compilation;
+  if (bytesThisTurn === 0) setImmediate(() => (bytesThisTurn = 0)).unref();
+  bytesThisTurn += compiledBytes(text);
+  if (remembered.size >= MAX_REMEMBERED) remembered.delete(remembered.keys().next().value!);
   remembered.set(key, new WeakRef(compilation));
   return compilation;
 }

@@ -3,7 +3,7 @@ import { setImmediate } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { expect, it } from 'vitest';
-import { compileExpression } from './expression.js';
+import { compiledBytes, compileExpression } from './expression.js';
 import { asked } from './testing/builders.js';
 
 setFlagsFromString('--expose-gc');
@@ -26,6 +26,23 @@ it('forgets expressions that nothing uses, and keeps the others', async () => {
   collect();
   expect(dropped.deref()).toBeUndefined();
   expect(compileExpression('pod.priority == 1')).toBe(kept);
+});
+
+const dense = (last: number) => `pod.priority in [${'1,'.repeat(280)}${last}]`;
+
+it('keeps only so much of what is compiled in one turn, as for a block of proposals', async () => {
+  const before = usedMiB();
+  for (let i = 0; i < 1_000; i++) expect(compileExpression(dense(i)).ok).toBe(true);
+  // All of them have some 150 MiB.
+  expect(usedMiB() - before).toBeLessThan(50);
+  await setImmediate();
+}, 60_000);
+
+it('takes no more heap than it is reckoned at', () => {
+  const texts = Array.from({ length: 50 }, (_, i) => dense(1_000 + i));
+  const before = usedMiB();
+  const compiled = texts.map((text) => compileExpression(text));
+  expect((usedMiB() - before) * 2 ** 20).toBeLessThan(compiled.length * compiledBytes(texts[0]!));
 });
 
 it('makes faults without a stack and without quoting the expression, and leaves other errors their stacks', () => {

@@ -167,6 +167,8 @@ export interface SignedVote {
 export interface AffectedPods {
   evaluated: number;
   changed: number;
+  /** Further running pods, which were too large to be evaluated with the others. */
+  leftOut?: number;
   /** What rules say of their nodes was not asked, so more may change: run kubectl enc diff-policy. */
   withoutNodes?: boolean;
   /** The first of those that change. */

@@ -27,6 +27,7 @@ describe('proposals', () => {
     const affected = { evaluated: 3, changed: 1, list: [{ pod: { kind: 'Pod', namespace: 'shop', name: 'cart', uid: 'u' }, from: 'Green', to: 'Red' }] };
     const text = proposalText(record({ affected }), set);
     expect(proposalText(record({ affected: { ...affected, withoutNodes: true } }), set)).toContain('another light, or more');
+    expect(proposalText(record({ affected: { ...affected, leftOut: 3 } }), set)).toContain('3 more were too large');
     for (const line of [/approve +validator-0, validator-2/, /reject +validator-1/, /"receiptFee":2/, /approvals +2 of 4, 3 needed/, /1 of 3 running pods.*\n +shop\/cart: Green → Red/]) expect(text).toMatch(line);
   });
 });

@@ -19,6 +19,7 @@ import { withChain } from './withChain.js';
 import { yamlDocument } from './yamlInput.js';
 
 const WITHOUT_NODES = ', or more: what rules say of their nodes was not asked, which kubectl enc diff-policy does';
+const unasked = ({ withoutNodes, leftOut }: NonNullable<ProposalRecord['affected']>) => `${withoutNodes ? WITHOUT_NODES : ''}${leftOut ? `; ${leftOut} more were too large to be evaluated` : ''}`;
 
 export function addProposalCommands(program: Command, print: Print): void {
   const proposals = program.command('proposals').description('proposals, the newest first; with an id, one of them whole').argument('[id]', 'a proposal, or the beginning of its id');
@@ -124,6 +125,6 @@ export function proposalText(record: ProposalRecord, set: ValidatorSet): string 
     ['approvals', standing(record, set)],
     ...(outcome === '' ? [] : [['outcome', outcome] as [string, string]]),
   ];
-  const touched = affected === null ? '' : `\n\n${affected.changed} of ${affected.evaluated} running pods would get another light${affected.withoutNodes ? WITHOUT_NODES : ''}${affected.list.map(({ pod, from, to }) => `\n  ${pod.namespace}/${pod.name}: ${from} → ${to}`).join('')}`;
+  const touched = affected === null ? '' : `\n\n${affected.changed} of ${affected.evaluated} running pods would get another light${unasked(affected)}${affected.list.map(({ pod, from, to }) => `\n  ${pod.namespace}/${pod.name}: ${from} → ${to}`).join('')}`;
   return `${facts(known)}${touched}`;
 }

@@ -37,7 +37,7 @@ function shown(record: ProposalRecord): Omit<ProposalStatus, 'conditions'> {
     ...(executesAt === null ? {} : { executesAt: timeOf(executesAt) }),
     ...(outcome === '' ? {} : { outcome: cutText(outcome, MOST.outcomeBytes) }),
     ...(affected
-      ? { affected: { evaluated: affected.evaluated, changed: affected.changed, ...(affected.withoutNodes && { withoutNodes: true }), pods: affected.list.slice(0, MOST.pods).map(({ pod, from, to }) => `${pod.namespace}/${pod.name}: ${from} → ${to}`) } }
+      ? { affected: { evaluated: affected.evaluated, changed: affected.changed, ...(affected.withoutNodes && { withoutNodes: true }), ...(affected.leftOut && { leftOut: affected.leftOut }), pods: affected.list.slice(0, MOST.pods).map(({ pod, from, to }) => `${pod.namespace}/${pod.name}: ${from} → ${to}`) } }
       : {}),
   };
 }

@@ -136,6 +136,18 @@ describe('put', () => {
     expect(new TestChain(testGenesis({ protocol: 2 })).run('operator', 'policy.put', payload)).toMatchObject({ outcome: 'refused', code: 'InvalidSpec', reason: expect.stringContaining(path) as string });
   });
 
+  it('refuses, since protocol version 2, a policy with which all would take too much memory, but none that makes it less', () => {
+    const large = new TestChain(testGenesis({ protocol: 2 }));
+    const [rule] = policyPut().spec.rules;
+    const putLarge = (name: string, length: number, generation = 1) => {
+      const rules = Array.from({ length }, (_, index) => ({ ...rule!, name: `r${index}`, requirement: { expression: `pod.priority in [${'1,'.repeat(200)}${index}]` } }));
+      return large.run('operator', 'policy.put', policyPut(name, { generation, spec: { ...policyPut().spec, rules } }));
+    };
+    expect(['a', 'b', 'c', 'd', 'e'].map((name) => putLarge(name, 64).outcome)).not.toContain('refused');
+    expect(putLarge('f', 64)).toMatchObject({ code: 'LimitReached', reason: expect.stringContaining('bytes of memory') as string });
+    expect([putLarge('a', 1, 2).outcome, putLarge('f', 64).outcome]).toEqual(['applied', 'applied']);
+  });
+
   const bytes = `string(b"${'a'.repeat(650)}")`;
   it.each([
     ['has types that fill the memory', `[1]${'.map(x,{{x:x}:{x:x}})'.repeat(14)}.size()>0`, 'computes a key of a map'],

@@ -7,6 +7,7 @@ import { assemblePolicySet } from '../../client/assemblePolicySet.js';
 import { LedgerError, Refusal } from '../ledgerError.js';
 import { protocolAt } from '../protocol/protocol.js';
 import { recordAt, type Overlay, type StateReader } from '../state.js';
+import { specBytes } from './specBytes.js';
 
 /** Keeps a version of the set, which is one record, at a size that clients can fetch and hash in milliseconds. */
 export const MAX_MEMBERS = 2_000;
@@ -14,8 +15,10 @@ export const MAX_MEMBERS = 2_000;
 type MemberKind = PolicySetMember['kind'];
 
 // A remembered set counts only for the same content: two proposals for one height may make different sets.
-const sets = new LRUCache<number, { text: string; set: PolicySet }>({ max: 32 });
-const specs = new LRUCache<string, object>({ max: 4_096 });
+const sets = new LRUCache<number, { text: string; set: PolicySet }>({ maxSize: 32, sizeCalculation: ({ set }) => Math.min(16, 1 + Math.floor(rulesOf(set) / 2_000)) });
+const rulesOf = ({ policies }: PolicySet): number => policies.reduce((sum, { spec }) => sum + spec.rules.length, 0);
+// A spec keeps its compiled form alive, and a set its specs. There is room for the largest set (setCost.ts), and half as much again.
+const specs = new LRUCache<string, object>({ max: 4_096, maxSize: 96 * 2 ** 20, sizeCalculation: specBytes, dispose: () => sets.clear() });
 
 export function policyPointer(reader: StateReader): PolicySetPointer {
   return recordAt<PolicySetPointer>(reader, stateKeys.currentPolicySet) ?? missing(stateKeys.currentPolicySet);

@@ -1,5 +1,6 @@
 // Voters are told of the pods that the operator would move or cut off.
 import { expect, it } from 'vitest';
+import type { AffectedWorkloads } from '../../../governanceTypes.js';
 import { GovernedChain, governedGenesis } from '../../testing/governedChain.js';
 import { podFacts, policyPut } from '../../testing/samplePayloads.js';
 
@@ -36,6 +37,19 @@ it('but not where the policies in force would make that take a block too long; t
   expect(propose()).toMatchObject({ affected: { evaluated: 100, changed: 0, withoutNodes: true } });
   expect(chain.propose({ kind: 'PolicyChange', changes: [{ do: 'removePolicy', name: 'dear' }] })).toMatchObject({ outcome: 'applied' });
 });
+
+it('leaves out the largest pods where all would not fit into memory, and says how many', () => {
+  const chain = new GovernedChain(governedGenesis({ protocol: 2 }));
+  const requiredNodeAffinity = Array.from({ length: 4 }, () => ({ matchExpressions: [{ key: 'k', operator: 'NotIn', values: Array<string>(115).fill('x'.repeat(500)) }] }));
+  for (let index = 0; index <= 75; index++) {
+    chain.admit(`pod-${index}`, { pod: { ...podFacts(`pod-${index}`).pod!, ...(index < 75 ? { requiredNodeAffinity } : {}), cpuMillis: 1, memoryBytes: 1 } });
+    chain.place(`pod-${index}`);
+  }
+  const spec = { ...policyPut().spec, rules: [{ name: 'r', clause: { text: 'c' }, match: {}, requirement: { regions: ['US' as const] } }] };
+  const { affected } = chain.propose({ kind: 'PolicyChange', changes: [{ do: 'putPolicy', name: 'p', spec }] }).details as { affected: AffectedWorkloads };
+  expect([affected.evaluated, affected.leftOut]).toEqual([73, 3]);
+  expect(affected.list.map(({ pod }) => pod.name)).toContain('pod-75');
+}, 60_000);
 
 it('nor where more rules are in force than can be weighed', () => {
   const chain = new GovernedChain(governedGenesis({ protocol: 2 }));

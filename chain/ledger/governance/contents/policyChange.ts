@@ -20,6 +20,8 @@ const MAX_EVALUATED = 5_000;
 const MAX_STEPS = 4_000_000;
 /** Rules in force: to weigh more would itself take too long, also for a proposal that is refused. */
 const MAX_WEIGHED = 1_000;
+/** Characters of the admissions that are read at once, since version 2; parsed they can take five times as many bytes. An ordinary one has under 3,000. */
+const MAX_READ = 16 * 2 ** 20;
 
 function check(state: Overlay, block: BlockContext, { changes }: Content): void {
   if (changes.length === 0) throw new Refusal('InvalidProposal', 'content.changes is empty; name a policy or rule');
@@ -43,12 +45,14 @@ function affected(state: Overlay, block: BlockContext, { changes }: Content): Af
   const before = block.policy.set;
   const after = changes.reduce(changedPolicies, before);
   const list: AffectedWorkloads['list'] = [];
-  const running = runningPods(state).map(({ pod, targetNode }): Running => {
+  const isNew = protocolAt(state, block.height) >= 2;
+  const all = runningPods(state);
+  const running = (isNew ? withoutLargest(state, all) : all).map(({ pod, targetNode }): Running => {
     const facts = { ...state.read<AdmissionRecord>(stateKeys.admission(pod.uid))!.facts, time: block.timestamp };
     const node = state.read<NodeRecord>(stateKeys.node(targetNode));
     return { pod, facts, placed: node ? pinnedTo(node.region, facts) : facts, node };
   });
-  const { bounds, onNodes } = protocolAt(state, block.height) >= 2 ? weighed(before, changes, running) : {};
+  const { bounds, onNodes } = isNew ? weighed(before, changes, running) : {};
   let changed = 0;
   for (const { pod, facts, placed, node } of running) {
     const lightUnder = (set: PolicySet) => lightOf(onNodes && node ? evaluate(set, placed, { bounds, node }) : evaluate(set, facts, { bounds }), node?.region);
@@ -57,7 +61,16 @@ function affected(state: Overlay, block: BlockContext, { changes }: Content): Af
     changed += 1;
     if (list.length < MAX_LISTED) list.push({ pod, from, to });
   }
-  return { evaluated: running.length, changed, list, ...(onNodes === false ? { withoutNodes: true } : {}) };
+  const leftOut = all.length - running.length;
+  return { evaluated: running.length, changed, list, ...(onNodes === false ? { withoutNodes: true } : {}), ...(leftOut > 0 ? { leftOut } : {}) };
+}
+
+/** A refusal would let whoever runs large pods keep all policies as they are. */
+function withoutLargest(state: Overlay, running: readonly SchedulingDecision[]): SchedulingDecision[] {
+  const lengths = new Map(running.map((decision) => [decision, state.get(stateKeys.admission(decision.pod.uid))!.length]));
+  let read = 0;
+  const taken = new Set(running.toSorted((a, b) => lengths.get(a)! - lengths.get(b)!).filter((decision) => (read += lengths.get(decision)!) <= MAX_READ));
+  return running.filter((decision) => taken.has(decision));
 }
 
 /** `onNodes`: what rules say of a pod's node, and of the flow to it, is asked too. Where those in force make that too dear it is left out: a refusal would keep them from being voted away. */
