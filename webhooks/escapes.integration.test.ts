@@ -104,10 +104,12 @@ describe('the control plane’s own ground', () => {
     expectRefused(await on.create(slice('kube-system'), ...asOperator), 'OperatorElsewhere');
     const pod = on.podOf({}, {}, { namespace: 'kube-system' });
     await must(kubectl, ['create', '-f', '-'], JSON.stringify(pod));
-    const change = (patch: object) => kubectl(['patch', 'pod', pod.metadata.name, '-n', 'kube-system', '-p', JSON.stringify(patch), ...asOperator]);
+    const change = (patch: object, ...flags: string[]) => kubectl(['patch', 'pod', pod.metadata.name, '-n', 'kube-system', '-p', JSON.stringify(patch), ...flags, ...asOperator]);
+    expectRefused(await change({ status: { podIP: '192.0.2.1', podIPs: [{ ip: '192.0.2.1' }] } }, '--subresource=status'), 'OperatorElsewhere');
     expectRefused(await change({ spec: { containers: [{ name: 'main', image: 'other:1' }] } }), 'OperatorElsewhere');
     on.stand.chain.verdicts.length = 0;
     expectQuiet(await change({ metadata: { annotations: { a: 'b' } } }));
+    expectQuiet(await change({ status: { conditions: [{ type: 'PodScheduled', status: 'False' }] } }, '--subresource=status'));
     expectQuiet(await on.create(slice('free'), ...asOperator));
     expectQuiet(await on.create(deployment('payments'), ...asOperator));
     expectQuiet(await on.create(deployment('kube-system')));

@@ -66,7 +66,7 @@ describe('webhookConfigurations', () => {
     const validating = configurations
       .find(({ kind }) => kind === 'ValidatingWebhookConfiguration')!
       .webhooks.filter(({ name }) => name !== THERE)
-      .flatMap(({ name, rules }) => rules.filter(({ resources }) => name !== 'operator.enc.metanode.io' || resources[0] !== 'pods'));
+      .flatMap(({ name, rules }) => rules.filter(({ resources }) => name !== 'operator.enc.metanode.io' || !['pods', 'pods/status'].includes(resources[0]!)));
     const asked = validating
       .flatMap(({ apiGroups, resources, operations }) => operations.map((operation) => `${apiGroups[0]}/${resources[0]} ${operation}`))
       .sort();

@@ -54,7 +54,7 @@ export const registry: readonly Registration[] = [
   core('pods/binding', ['CREATE'], checkBinding),
   core('bindings', ['CREATE'], checkBinding),
   core('pods/eviction', ['CREATE'], checkEviction, { asked: 'evictions' }),
-  core('pods/status', ['UPDATE'], checkPodStatus, { asked: 'status' }),
+  core('pods/status', ['UPDATE'], checkPodStatus, { asked: 'status', askedOfOperator: ['UPDATE'] }),
   ...['pods/exec', 'pods/attach', 'pods/portforward', 'pods/proxy'].map((resource) => core(resource, ['CONNECT'], checkConnect, { hint: personAnywhere, askedThere: ['CONNECT'] })),
   core('services/proxy', ['CONNECT'], checkServiceProxy),
   core('nodes/proxy', ['CONNECT'], checkNodeProxy, { scope: 'Cluster' }),

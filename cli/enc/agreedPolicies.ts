@@ -10,14 +10,15 @@ const FLAG = '--policies';
 
 const withoutHash = ({ terms }: AgreementSpec): string[] => terms.requiredPolicies.filter((name) => !Object.hasOwn(terms.policyHashes ?? {}, name));
 
-/** `terms.policyHashes` for the policies in these files and folders. Throws CliError when one is not there, or is not what the agreement or its signatures are for. */
-export function agreedHashes(spec: AgreementSpec, files: readonly string[]): Record<string, string> {
-  const hashes = new Map<string, string>();
+/** `terms.policyHashes` for the policies in these files and folders, and a line for each that says where it was found. Throws CliError when one is not there, or is not what the agreement or its signatures are for. */
+export function agreedHashes(spec: AgreementSpec, files: readonly string[]): { policyHashes: Record<string, string>; sources: string[] } {
+  const [hashes, fileOf] = [new Map<string, string>(), new Map<string, string>()];
   for (const manifest of readManifests(FLAG, files, { isSigned: true }).filter(({ kind }) => kind === 'BisoPolicy')) {
     for (const { name, spec: text } of policiesOf([manifest]).policies) {
       const hash = hashOfJson(text);
       if (spec.terms.requiredPolicies.includes(name) && (hashes.get(name) ?? hash) !== hash) throw new CliError(`${FLAG}: ${manifest.file} has a second text of BisoPolicy ${name}; name only the file that you have read`);
       hashes.set(name, hash);
+      fileOf.set(name, manifest.file);
     }
   }
   const absent = spec.terms.requiredPolicies.filter((name) => !hashes.has(name));
@@ -27,7 +28,8 @@ export function agreedHashes(spec: AgreementSpec, files: readonly string[]): Rec
   const signers = spec.signatures.map(({ party }) => party);
   if (signers.length > 0 && withoutHash(spec).length > 0)
     throw new CliError(`${FLAG}: ${signers.join(' and ')} signed for any text of BisoPolicy ${withoutHash(spec).join(', ')}; take spec.signatures out, sign, and have the others sign again`, 1);
-  return Object.fromEntries(spec.terms.requiredPolicies.map((name) => [name, hashes.get(name)!]));
+  const required = spec.terms.requiredPolicies;
+  return { policyHashes: Object.fromEntries(required.map((name) => [name, hashes.get(name)!])), sources: required.map((name) => `BisoPolicy ${name} as in ${fileOf.get(name)}`) };
 }
 
 /** For who signs without files: what the signature then leaves open. */

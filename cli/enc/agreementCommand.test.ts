@@ -75,6 +75,12 @@ describe('kubectl enc agreement', () => {
 
     it('signs for no text that says a thing twice', async () => expect(await (await signing()).bank('twice.yaml')).toEqual({ exitCode: 2, text: expect.stringMatching(/keys must be unique/) as string }));
 
+    it('says which terms it has read, and in which file each policy', async () => {
+      const { text } = await (await signing()).bank('strict.yaml');
+      expect(text).toContain(`\n  regions: ${JSON.stringify(sample('Agreement').spec.terms.regions)}\n`);
+      expect(text).toMatch(/^BisoPolicy geographic-data-sovereignty as in .*strict\.yaml$/m);
+    });
+
     it('does not choose among two texts of a name', async () => expect(await (await signing()).bank('strict.yaml', 'weak.yaml')).toEqual({ exitCode: 2, text: expect.stringMatching(/weak\.yaml has a second text/) as string }));
 
     it('needs each that is required', async () => expect(await (await signing()).bank('other.yaml')).toEqual({ exitCode: 2, text: expect.stringMatching(/has no BisoPolicy geographic-data-sovereignty/) as string }));

@@ -9,7 +9,7 @@ import { generateEd25519 } from '../../crypto/ed25519.js';
 import { idleRules } from '../../policy/idleRules.js';
 import { CliError } from '../bpci/cliError.js';
 import { agreedHashes, unreadPolicies } from './agreedPolicies.js';
-import { readObjectFile, writeObjectFile } from './objectFile.js';
+import { asRead, readObjectFile, writeObjectFile } from './objectFile.js';
 import type { Print } from './options.js';
 import { signingOptions, submit, tell, type SigningFlags } from './signing.js';
 
@@ -61,15 +61,17 @@ function sign(file: string, { party, key, policies, output }: SignFlags, print: 
   if (!member) throw new CliError(`--party ${party}: is no party of ${file}; its parties are ${spec.parties.map(({ name }) => name).join(', ')}`);
   const pair = loadKeyFile(key);
   if (member.publicKey !== pair.publicKey) throw new CliError(`--key ${key}: its publicKey ${pair.publicKey} is not ${party}'s in ${file}, ${member.publicKey}; use that party's key, or write this publicKey into the agreement before anybody signs`);
-  if (policies && spec.terms.requiredPolicies.length > 0) {
+  const found = policies && spec.terms.requiredPolicies.length > 0 ? agreedHashes(spec, policies) : undefined;
+  if (found) {
     // Under another name, rules that match it by this one would be pinned to no effect.
-    const agreed = { policyHashes: agreedHashes(spec, policies), ...(spec.signatures.length === 0 ? { name: agreement.metadata.name } : {}) };
+    const agreed = { policyHashes: found.policyHashes, ...(spec.signatures.length === 0 ? { name: agreement.metadata.name } : {}) };
     spec.terms = { ...spec.terms, ...agreed };
     for (const [member, value] of Object.entries(agreed)) document.setIn(['spec', 'terms', member], document.createNode(value));
   }
   const signed = signAgreement(spec, pair);
   document.setIn(['spec', 'signatures'], document.createNode(signed.signatures));
-  return writeObjectFile(source, output, { print, line: [`${party} signed agreement ${spec.agreementId} ${spec.version}, hash ${agreementHash(spec)}`, ...(policies ? [] : unreadPolicies(spec)), ...idleRules(spec), `written to ${output}; ${standing(signed)}`].join('\n') });
+  const read = [...asRead({ ...spec.terms, policyHashes: undefined, enforcementRules: spec.enforcementRules }), ...(policies ? (found?.sources ?? []) : unreadPolicies(spec))];
+  return writeObjectFile(source, output, { print, line: [`${party} signed agreement ${spec.agreementId} ${spec.version}, hash ${agreementHash(spec)}`, ...read, ...idleRules(spec), `written to ${output}; ${standing(signed)}`].join('\n') });
 }
 
 function standing(spec: AgreementSpec): string {

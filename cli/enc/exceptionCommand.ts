@@ -7,7 +7,7 @@ import { timeFault } from '../../policy/exceptionTime.js';
 import { CliError } from '../bpci/cliError.js';
 import { oneLine } from '../bpci/table.js';
 import { remark } from '../runProgram.js';
-import { readObjectFile, writeObjectFile } from './objectFile.js';
+import { asRead, readObjectFile, writeObjectFile } from './objectFile.js';
 import type { Print } from './options.js';
 
 /** The longest that any EncCluster lets the glass be broken for. */
@@ -37,5 +37,5 @@ function sign(file: string, { key, output }: { key: string; output?: string }, p
   if (spec.breakGlass && Date.parse(spec.expiresAt) - Date.now() > LONGEST_GLASS_MS)
     remark(`warning: spec.expiresAt ${spec.expiresAt} is more than 12 hours ahead: the validators refuse this now, and whoever keeps it can break the glass shortly before then`);
   document.setIn(['spec', 'approvals'], document.createNode(spec.approvals));
-  return writeObjectFile(source, output, { print, line: `${pair.publicKey} signed PolicyException ${name}, hash ${exceptionHash(name, spec)}, until ${spec.expiresAt}\nwritten to ${output}` });
+  return writeObjectFile(source, output, { print, line: [`${pair.publicKey} signed PolicyException ${name}, hash ${exceptionHash(name, spec)}, until ${spec.expiresAt}`, ...asRead({ targets: spec.targets, breakGlass: spec.breakGlass, scope: spec.scope }), `written to ${output}`].join('\n') });
 }

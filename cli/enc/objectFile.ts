@@ -49,6 +49,9 @@ function objectOf<K extends Kind>(file: string, value: unknown, kind: K): Resour
   return object;
 }
 
+/** What was read, for the signer to compare with what the file seems to say: a comment that a screen wraps can pass for a term. */
+export const asRead = (members: object): string[] => Object.entries(members).flatMap(([member, value]) => (value === undefined ? [] : [`  ${member}: ${JSON.stringify(value)}`]));
+
 /** To a file, with a line that says so, or to standard output alone. Rejects with CliError. */
 export async function writeObjectFile({ file, document }: Pick<ObjectFile<Resource>, 'file' | 'document'>, output: string | undefined, { print, line }: { print: Print; line: string }): Promise<void> {
   const text = checkedText(file, document);

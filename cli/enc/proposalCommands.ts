@@ -11,7 +11,7 @@ import { CliError } from '../bpci/cliError.js';
 import { facts, table, timeOf } from '../bpci/table.js';
 import { inputName } from '../readInput.js';
 import { readGenesis } from './config.js';
-import { readObjectFile, unsignedIn, writeObjectFile } from './objectFile.js';
+import { asRead, readObjectFile, unsignedIn, writeObjectFile } from './objectFile.js';
 import { chainOptions, outputOption, type CommonFlags, type Print } from './options.js';
 import { checked, fileOptions, signingKey, signingOptions, submit, tell, type FileFlags, type SigningFlags } from './signing.js';
 import { startingWith, wholeId } from './wholeId.js';
@@ -65,7 +65,7 @@ function addProposalFileCommands(program: Command, print: Print): void {
       const { signer: validator, serial, signature } = signInstruction(chainId, { type: 'proposal.vote', payload: { proposal: id, approve }, serial: Date.now() }, signingKey(flags.key));
       const others = (object.spec.votes ?? []).filter((vote) => vote.validator !== validator);
       document.setIn(['spec', 'votes'], document.createNode([...others, { validator, approve, serial, signature }]));
-      return writeObjectFile(source, flags.output, { print, line: `${validator} ${approve ? 'approves' : 'rejects'} ${id}\nwritten to ${flags.output}: kubectl apply it` });
+      return writeObjectFile(source, flags.output, { print, line: `${validator} ${approve ? 'approves' : 'rejects'} ${id}\n${asRead(object.spec.content).join('\n')}\nwritten to ${flags.output}: kubectl apply it` });
     });
 }
 

@@ -31,7 +31,7 @@ const MERGE_TAG = 'tag:yaml.org,2002:merge';
 /** Of what is signed: whoever wrote it could show the signer other terms than it has. */
 export function misleadingIn(text: string, documents: readonly Document[]): Doubt | undefined {
   const steering = STEERING.exec(text);
-  if (steering) return character(steering, 'by which a screen can show another text than there is; remove it, or in a text write it as an escape');
+  if (steering) return character(steering, 'by which a screen can show another text than there is; remove it, or in a text write it as an escape, as jq -a does with JSON');
   let found: Doubt | undefined;
   for (const document of documents)
     visit(document, {

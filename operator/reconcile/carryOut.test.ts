@@ -10,6 +10,7 @@ import { isLeft } from '../journal/deed.js';
 import { childDeed } from './childDeed.js';
 import { carryOut, type Hands } from './carryOut.js';
 
+const notThere = () => Promise.reject(new KubeError('NotFound', 404, 'deployments.apps "web" not found'));
 const ownedBy = (uid: string) => [{ apiVersion: 'enc.metanode.io/v1alpha1', kind: 'Workload', name: 'web', uid }] satisfies OwnerReference[];
 
 it.each([
@@ -19,16 +20,16 @@ it.each([
 ] as const)('a %s that is there already, owned by %j', async (kind, ownerReferences, told) => {
   const api = {
     patch: () => Promise.reject(new KubeError('Invalid', 422, 'field is immutable')),
-    get: () => Promise.resolve({ metadata: { name: 'web', namespace: 'payments', uid: 'c', ownerReferences } }),
+    get: () => Promise.resolve({ metadata: { name: 'web', namespace: 'payments', uid: 'c', ownerReferences }, spec: { selector: { matchLabels: { app: 'web' } } } }),
   } as unknown as KubeApi;
-  const object = { metadata: { name: 'web', namespace: 'payments', ownerReferences: ownedBy('ours') } };
+  const object = { metadata: { name: 'web', namespace: 'payments', ownerReferences: ownedBy('ours') }, spec: {} };
   const applied = carryOut({ api } as Hands, RESOURCES.Workload, object, [{ do: 'apply', resource: RESOURCES[kind], object, live: undefined }], async () => undefined);
   await expect(applied).rejects.toThrow(told);
 });
 
 it('misspelt fields of a pod template are named', async () => {
   const message = 'PATCH …: failed to create typed patch object (payments/web; apps/v1, Kind=Deployment): errors:\n  .spec.template.spec.containers[name="a"].comand: field not declared in schema\n  .spec.template.spec.nodeSelecter: field not declared in schema';
-  const api = { patch: () => Promise.reject(new KubeError('Http500', 500, message)) } as unknown as KubeApi;
+  const api = { patch: () => Promise.reject(new KubeError('Http500', 500, message)), get: notThere } as unknown as KubeApi;
   const object = { metadata: { name: 'web', namespace: 'payments' } };
   const applied = carryOut({ api } as Hands, RESOURCES.Workload, object, [{ do: 'apply', resource: RESOURCES.Deployment, object, live: undefined }], async () => undefined);
   await expect(applied).rejects.toMatchObject({ code: 'UnknownField', message: 'spec.template.spec.containers[name="a"].comand, spec.template.spec.nodeSelecter: there is no such field; correct its name' });
@@ -36,7 +37,7 @@ it('misspelt fields of a pod template are named', async () => {
 
 it('a field of another type is the fault of the Workload, not of the API server', async () => {
   const message = 'failed to create typed patch object (payments/web; apps/v1, Kind=Deployment): .spec.template.spec.containers[name="a"].env[name="P"].value: expected string, got 8080';
-  const [api, object] = [{ patch: () => Promise.reject(new KubeError('Http500', 500, message)) } as unknown as KubeApi, { metadata: { name: 'web', namespace: 'payments' } }];
+  const [api, object] = [{ patch: () => Promise.reject(new KubeError('Http500', 500, message)), get: notThere } as unknown as KubeApi, { metadata: { name: 'web', namespace: 'payments' } }];
   const applied = carryOut({ api } as Hands, RESOURCES.Workload, object, [{ do: 'apply', resource: RESOURCES.Deployment, object, live: undefined }], async () => undefined);
   await expect(applied).rejects.toMatchObject({ code: 'InvalidField', status: 422, message: expect.stringMatching(/^\.spec\.template.*expected string/) as string });
 });
@@ -44,7 +45,7 @@ it('a field of another type is the fault of the Workload, not of the API server'
 it('what is wrong with the template of a new one is told, not that it is not there', async () => {
   const api = {
     patch: () => Promise.reject(new KubeError('Invalid', 422, 'volumeMounts[0].name: Not found: "data"')),
-    get: () => Promise.reject(new KubeError('NotFound', 404, 'deployments.apps "web" not found')),
+    get: notThere,
   } as unknown as KubeApi;
   const object = { metadata: { name: 'web', namespace: 'payments' } };
   const applied = carryOut({ api } as Hands, RESOURCES.Workload, object, [{ do: 'apply', resource: RESOURCES.Deployment, object, live: undefined }], async () => undefined);
@@ -64,11 +65,11 @@ describe('the template of a Deployment', () => {
   const managedFields = [...kept, ...['kubectl', 'enc-operator'].map((manager) => ({ manager, operation: 'Update', fieldsV1: ofTemplate }))];
   const whole = [[{ op: 'replace', path: '/spec/template', value: object.spec['template'] }], [{ op: 'replace', path: '/metadata/managedFields', value: kept }], object];
 
-  async function written(live: KubeObject, invalid?: string) {
+  async function written(live: KubeObject, invalid?: string, isKnown = true) {
     const patch = vi.fn(async (_path: string, _type: string, _body: unknown) => ({ metadata: { managedFields } }));
     if (invalid) patch.mockRejectedValueOnce(new KubeError('Invalid', 422, invalid));
     const api = { patch, get: async () => live } as unknown as KubeApi;
-    await carryOut({ api } as Hands, RESOURCES.Workload, object, [{ do: 'apply', resource: RESOURCES.Deployment, object, live }], async () => undefined);
+    await carryOut({ api } as Hands, RESOURCES.Workload, object, [{ do: 'apply', resource: RESOURCES.Deployment, object, live: isKnown ? live : undefined }], async () => undefined);
     return patch.mock.calls.map(([, , body]) => body);
   }
 
@@ -85,7 +86,10 @@ describe('the template of a Deployment', () => {
     ['the operator was upgraded', { metadata: { name: 'web', ownerReferences: object.metadata.ownerReferences ?? [] } }],
   ])('keeps what others have added when %s', async (_when, live) => expect(await written(live)).toEqual([object]));
 
-  it('is replaced whole when it is adopted', async () => expect(await written({ metadata: { ...object.metadata, ownerReferences: [] } })).toEqual(whole));
+  const orphan = { ...object, metadata: { ...object.metadata, ownerReferences: [] } };
+  it.each([true, false])('is replaced whole when it is adopted; with our label: %s', async (isKnown) => expect(await written(orphan, undefined, isKnown)).toEqual(whole));
+
+  it('is not replaced in one of other pods', async () => expect(await written({ ...orphan, spec: { selector: {} } } as KubeObject, undefined, false)).toEqual([object]));
 
   const rolledBack = { metadata: { ...object.metadata, generation: 3, annotations: former.metadata.annotations ?? {} } };
 

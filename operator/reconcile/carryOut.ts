@@ -8,7 +8,7 @@ import { RESOURCES, type KubeObject, type ResourceType } from '../../kube/kubeOb
 import { serverSideApply } from '../../kube/serverSideApply.js';
 import { actionOf } from './childDeed.js';
 import type { ChildStep, Outcome, Step } from './plan.js';
-import { isAdopted, isRolledBack, replaceTemplate } from './wholeTemplate.js';
+import { hasOthersTemplate, replaceTemplate } from './wholeTemplate.js';
 
 export interface Hands {
   api: KubeApi;
@@ -83,7 +83,7 @@ async function carryOutStep(hands: Hands, step: Step, resource: ResourceType, ob
       outcome.released = true;
       return;
     case 'apply': {
-      if (step.live && step.resource === RESOURCES.Deployment && (isRolledBack(step.live) || isAdopted(step.live))) await replaceTemplate(hands.api, step.object).catch(unlessUndeclared);
+      if (step.resource === RESOURCES.Deployment && (await hasOthersTemplate(hands.api, step.object, step.live))) await replaceTemplate(hands.api, step.object).catch(unlessUndeclared);
       const now = await applyChild(hands, step.resource, step.object);
       outcome.applied.push(now);
       if (!step.live || step.live.metadata.generation !== now.metadata.generation) outcome.actions.push(actionOf(step));

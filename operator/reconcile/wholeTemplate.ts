@@ -1,13 +1,15 @@
 // Puts a Deployment's template back whole, where an apply would merge it with what somebody else has written there.
+import { isDeepStrictEqual } from 'node:util';
 import { FIELD_MANAGER, TEMPLATE_MARK } from '../../api/labels.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
+import { isKubeError } from '../../kube/kubeError.js';
 import { RESOURCES, type Deployment, type KubeObject } from '../../kube/kubeObject.js';
 
 interface Managed {
   metadata: { managedFields?: { manager?: string; operation?: string; fieldsV1?: { 'f:spec'?: { 'f:template'?: object } } }[] };
 }
 
-export const isRolledBack = ({ metadata: { labels, annotations } }: KubeObject): boolean => labels?.[TEMPLATE_MARK] !== annotations?.[TEMPLATE_MARK];
+const isRolledBack = ({ metadata: { labels, annotations } }: KubeObject): boolean => labels?.[TEMPLATE_MARK] !== annotations?.[TEMPLATE_MARK];
 
 /** An apply has to follow, which makes its fields the operator's again. */
 export async function replaceTemplate(api: Pick<KubeApi, 'patch'>, wanted: KubeObject): Promise<void> {
@@ -20,5 +22,13 @@ export async function replaceTemplate(api: Pick<KubeApi, 'patch'>, wanted: KubeO
   await replace('/metadata/managedFields', kept);
 }
 
-/** Nothing is kept of what whoever made it has written into its template. */
-export const isAdopted = ({ metadata }: KubeObject): boolean => (metadata.ownerReferences ?? []).length === 0;
+/** After a rollback, or of one that is adopted. Without our label that is not in the copy of the cluster, which `known` is of. */
+export async function hasOthersTemplate(api: Pick<KubeApi, 'get'>, wanted: KubeObject, known: KubeObject | undefined): Promise<boolean> {
+  const { metadata: { name, namespace }, spec } = wanted as Deployment;
+  const live = known ?? (await api.get<KubeObject>(RESOURCES.Deployment.path(name, namespace)).catch((error: unknown) => {
+    if (!isKubeError(error, 'NotFound')) throw error;
+  }));
+  if (!live) return false;
+  if ((live.metadata.ownerReferences ?? []).length > 0) return known !== undefined && isRolledBack(known);
+  return isDeepStrictEqual((live as Deployment).spec['selector'], spec['selector']);
+}

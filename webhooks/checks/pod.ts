@@ -67,18 +67,27 @@ export const checkPod: Check = (request, context) => (request.operation === 'CRE
 /** Conditions that no pod can leave to others. */
 const KUBERNETES_OWN = ['Ready', 'ContainersReady', 'Initialized', 'PodScheduled', 'PodReadyToStartContainers', 'DisruptionTarget', 'PodResizePending', 'PodResizeInProgress', 'AllContainersRestarting'];
 
-/** But for the conditions that the pod itself leaves to others, as a load balancer's. */
-function statusBesideGates(object: AdmissionRequest['object']): unknown {
-  const gates = new Set(((object?.spec?.['readinessGates'] ?? []) as { conditionType: string }[]).map(({ conditionType }) => conditionType));
+/** As any scheduler's. */
+const OPERATORS_CONDITIONS = ['PodScheduled', 'DisruptionTarget'];
+
+/** Conditions that the pod itself leaves to others, as a load balancer's. */
+const gatesOf = (object: AdmissionRequest['object']): string[] =>
+  ((object?.spec?.['readinessGates'] ?? []) as { conditionType: string }[]).map(({ conditionType }) => conditionType).filter((type) => !KUBERNETES_OWN.includes(type));
+
+function statusBeside(types: readonly string[], object: AdmissionRequest['object']): unknown {
+  const free = new Set(types);
   const { conditions = [], ...rest } = (object?.['status'] ?? {}) as { conditions?: { type: string }[] };
-  return [rest, conditions.filter(({ type }) => !gates.has(type) || KUBERNETES_OWN.includes(type))];
+  return [rest, conditions.filter(({ type }) => !free.has(type))];
 }
 
 /** Kubelets and the control plane are not asked about while they write nothing but the status (register.ts): what comes here was written by hand. */
 export const checkPodStatus: Check = async (request, context) => {
-  const anywhere = operatorsMarks(request, context);
+  const isOperator = request.user === context.operatorUser;
+  const free = isOperator ? OPERATORS_CONDITIONS : gatesOf(request.oldObject);
+  const isTheirs = isDeepStrictEqual(statusBeside(free, request.oldObject), statusBeside(free, request.object));
+  // Services send their calls to the address in a pod's status.
+  const anywhere = isOperator && !isTheirs ? [operatorElsewhere(`${request.user} changes more of a pod's status than ${OPERATORS_CONDITIONS.join(' and ')}`)] : operatorsMarks(request, context);
   const changed = [...(await changeGuards(request, context)), ...anywhere];
-  const isTheirs = request.user === context.operatorUser || isDeepStrictEqual(statusBesideGates(request.oldObject), statusBesideGates(request.object));
   if (changed.length === 0 && isTheirs) return null;
   const enforcement = await enforcementOf(request.namespace, context);
   if (!enforcement) return anywhere.length > 0 ? podOutside(request, context, anywhere) : null;

@@ -35,3 +35,13 @@ it('is not asked about where nothing is enforced, but for a label by which data 
   expect(await change({ app: 'x' })).toBeNull();
   expect(await change({ [RUNTIME_LABELS.region]: 'EU' })).toMatchObject({ cluster: null, guards: [{ name: 'OperatorLabel' }] });
 });
+
+it.each<[string, object, string[] | null]>([
+  ['why it waits', { conditions: [{ type: 'PodScheduled', status: 'False' }] }, null],
+  ['that it is ready', { conditions: [{ type: 'Ready', status: 'True' }] }, ['OperatorElsewhere']],
+  ['its address', { podIP: '203.0.113.9' }, ['OperatorElsewhere']],
+])('the operator writes of a pod in kube-system %s', async (_what, status, guards) => {
+  const request = testRequest({ operation: 'UPDATE', subResource: 'status', namespace: 'kube-system', user: 'operator', object: { ...gated([]), status }, oldObject: gated([]) });
+  const facts = await checkPodStatus(request, testContext());
+  expect(facts && facts.guards.map(({ name }) => name)).toEqual(guards);
+});
