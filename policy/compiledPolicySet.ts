@@ -53,20 +53,6 @@ const includes = (list: readonly string[] | undefined, value: string) => !list |
 const compiled = (text: string | undefined, use: ExpressionUse, functions: Functions) => (text === undefined ? null : compileExpression(text, use, functions));
 const prefixed = (prefix: string, list: readonly string[] | undefined) => (list?.length ? list.map((item) => `${prefix}:${item}`) : null);
 
-const MAX_KEYS = 1_024;
-
-/** Remembers what was selected for a key; the keys of well-formed requests are few (4 classes, 4 × 4 regions, 5 operation types). */
-function remembered<Value>(): (key: string, select: () => Value) => Value {
-  const known = new Map<string, Value>();
-  return (key, select) => {
-    const before = known.get(key);
-    if (before !== undefined) return before;
-    const value = select();
-    if (known.size < MAX_KEYS) known.set(key, value);
-    return value;
-  };
-}
-
 /** Every version of a set has mostly the objects of the one before. */
 class Specs {
   readonly policies = new WeakMap<BisoPolicySpec, { spec: BisoPolicySpec; rules: Omit<CompiledBisoRule, 'policy'>[] }>();
@@ -126,36 +112,31 @@ function bisoKeys(facts: AdmissionFacts, data: DataFacts): string[] {
 const endKeys = (end: OtherEnd) => (end ? [...labelKeys('end', end.labels), ...labelKeys('endNamespace', end.namespaceLabels)] : []);
 const asksForMore = ({ rule, expression }: CompiledBisoRule) => rule.match?.nodeSelector !== undefined || (expression?.ok === true && expression.expression.needsNode === 'node');
 
+const isAbout = ({ classification, sourceRegion, operationType }: DataFacts) => ({ policy: { spec }, rule: { match } }: CompiledBisoRule): boolean =>
+  includes(spec.classifications, classification) && concernsRegion(spec.regions, sourceRegion)
+  && includes(match?.classifications, classification) && concernsRegion(match?.sourceRegions, sourceRegion)
+  && includes(match?.operationTypes, operationType);
+
 function compile(set: PolicySet): CompiledPolicySet {
   const functions: Functions = protocolOf(set) >= 2 ? 'own' : 'former';
   const biso = set.policies.toSorted(named).flatMap((policy) => compilePolicy(policy, functions));
   const traffic = set.rules.map((rule) => compileTraffic(rule, functions)).toSorted((a, b) => comparePrecedence(a.rule, b.rule));
-  const bisoKnown = remembered<{ index: RuleIndex<CompiledBisoRule>; asksForNode: boolean }>();
-  const trafficKnown = remembered<RuleIndex<CompiledTrafficRule>>();
-
-  const bisoAbout = ({ classification, sourceRegion, operationType }: DataFacts) =>
-    bisoKnown(`${classification}|${sourceRegion}|${operationType}`, () => {
-      const rules = biso.filter(({ policy: { spec }, rule: { match } }) =>
-        includes(spec.classifications, classification) && concernsRegion(spec.regions, sourceRegion)
-        && includes(match?.classifications, classification) && concernsRegion(match?.sourceRegions, sourceRegion)
-        && includes(match?.operationTypes, operationType));
-      return { index: new RuleIndex(rules.map((rule) => ({ rule, ...needOfBiso(rule) }))), asksForNode: rules.some(asksForMore) };
-    });
+  // One for all data: one for each class, region and operation took up to 80 times the memory.
+  const bisoIndex = new RuleIndex(biso.map((rule) => ({ rule, ...needOfBiso(rule) })));
+  const trafficIndex = new RuleIndex(traffic.map((rule) => ({ rule, ...needOfTraffic(rule) })));
+  const aboutNodes = biso.filter(asksForMore);
   return {
     set,
     agreements: new Map(set.agreements.map((agreement) => [agreement.name, agreement])),
     clusters: set.clusters.toSorted(named).map((cluster) => ({ ...cluster, spec: withDefaults('EncCluster', cluster.spec) })),
     exceptions: (set.exceptions ?? []).toSorted(named),
-    bisoRulesFor: (facts, data) => bisoAbout(data).index.candidates(() => bisoKeys(facts, data)),
-    asksForNode: (data) => bisoAbout(data).asksForNode,
+    bisoRulesFor: (facts, data) => bisoIndex.candidates(() => bisoKeys(facts, data), isAbout(data)),
+    asksForNode: (data) => aboutNodes.some(isAbout(data)),
     trafficRulesFor: (facts, { classification, operationType }, { source, destination, clearance, end }) =>
-      trafficKnown(`${classification}|${source}|${destination}|${operationType}|${clearance}`, () => {
-        const rules = traffic.filter(({ rule: { spec } }) =>
-          includes(spec.source.classifications, classification) && coversRegion(spec.source.regions, source)
-          && includes(spec.destination.classifications, clearance) && coversRegion(spec.destination.regions, destination)
-          && includes(spec.operationTypes, operationType));
-        return new RuleIndex(rules.map((rule) => ({ rule, ...needOfTraffic(rule) })));
-      }).candidates(() => [...ownKeys(facts), ...endKeys(end)]),
+      trafficIndex.candidates(() => [...ownKeys(facts), ...endKeys(end)], ({ rule: { spec } }) =>
+        includes(spec.source.classifications, classification) && coversRegion(spec.source.regions, source)
+        && includes(spec.destination.classifications, clearance) && coversRegion(spec.destination.regions, destination)
+        && includes(spec.operationTypes, operationType)),
     bisoRuleCount: biso.length,
     trafficRuleCount: traffic.length,
   };

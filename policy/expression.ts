@@ -90,8 +90,11 @@ const remembered = new Map<string, WeakRef<Compilation>>();
 const MAX_BYTES_A_TURN = 32 * 2 ** 20;
 let bytesThisTurn = 0;
 
-/** About the most heap that it takes compiled: each node of its tree has a word or sign of its own, and there are at most 300. Validators refuse policies by this. */
-export const compiledBytes = (text: string): number => 4_096 + 600 * Math.min(300, text.match(/\w+|\S/g)?.length ?? 0);
+/** About the most heap that it takes compiled: each node of its tree has a word or sign of its own, and there are at most 300; a macro brings more. Validators refuse policies by this. */
+export function compiledBytes(text: string): number {
+  const count = (pattern: RegExp) => text.match(pattern)?.length ?? 0;
+  return 4_096 + 600 * Math.min(300, count(/\w+|\S/g)) + 3_500 * count(/\b(?:all|exists|exists_one|map|filter|has)\b/g);
+}
 
 /** `position` is the offset in the text at which it goes wrong. Compiled once for each text that is in use. */
 export function compileExpression(text: string, use: ExpressionUse = 'requirement', functions: Functions = 'own'): Compilation {

@@ -38,10 +38,12 @@ it('keeps only so much of what is compiled in one turn, as for a block of propos
   await setImmediate();
 }, 60_000);
 
-it('takes no more heap than it is reckoned at', () => {
-  const texts = Array.from({ length: 50 }, (_, i) => dense(1_000 + i));
+it.each([dense, (last: number) => `size([${'[].all(x,true),'.repeat(70)}true]) == ${last}`])('takes no more heap than it is reckoned at: %#', (text) => {
+  const texts = Array.from({ length: 50 }, (_, i) => text(1_000 + i));
   const before = usedMiB();
   const compiled = texts.map((text) => compileExpression(text));
+  expect(compiled.map((one) => one.ok && one.expression.holds(asked({})))).toEqual(texts.map(() => expect.any(Boolean) as boolean));
+  expect(compiled[0]!.ok).toBe(true);
   expect((usedMiB() - before) * 2 ** 20).toBeLessThan(compiled.length * compiledBytes(texts[0]!));
 });
 

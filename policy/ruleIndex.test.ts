@@ -29,8 +29,9 @@ const facts = fc.record({ pod: labels, namespace: labels, sourceRegion: region, 
 describe('the index', () => {
   it('gives rules in their order, each once', () => {
     const index = new RuleIndex([{ rule: 1, any: ['x', 'y', 'x'] }, { rule: 2, any: null }, { rule: 3, any: ['z'] }, { rule: 4, any: ['y'] }]);
-    expect(index.candidates(() => ['y', 'x', 'y'])).toEqual([1, 2, 4]);
-    expect(index.candidates(() => [])).toEqual([2]);
+    expect(index.candidates(() => ['y', 'x', 'y'], () => true)).toEqual([1, 2, 4]);
+    expect(index.candidates(() => ['y', 'x'], (rule) => rule > 2)).toEqual([4]);
+    expect(index.candidates(() => [], () => true)).toEqual([2]);
   });
 
   it('gives the verdict of a scan of all rules', async () => {

@@ -50,11 +50,12 @@ export class RuleIndex<Rule> {
     });
   }
 
-  /** Rules that could match a request with these keys, in their order; asked for keys only where some rule needs one. */
-  candidates(keys: () => readonly string[]): readonly Rule[] {
-    if (this.#byKey.size === 0) return this.#always.map(({ rule }) => rule);
-    const found = new Set(this.#always);
-    for (const key of keys()) for (const entry of this.#byKey.get(key) ?? []) found.add(entry);
+  /** Rules that concern a request and could match it with these keys, in their order; asked for keys only where some rule needs one. */
+  candidates(keys: () => readonly string[], concerns: (rule: Rule) => boolean): readonly Rule[] {
+    const always = this.#always.filter(({ rule }) => concerns(rule));
+    if (this.#byKey.size === 0) return always.map(({ rule }) => rule);
+    const found = new Set(always);
+    for (const key of keys()) for (const entry of this.#byKey.get(key) ?? []) if (concerns(entry.rule)) found.add(entry);
     return [...found].sort((a, b) => a.position - b.position).map(({ rule }) => rule);
   }
 }

@@ -78,6 +78,9 @@ function byControlPlane({ kubelets = [] }: Known): string {
 /** Whose status of a pod is the truth: asking about each of a kubelet's would cost much and find nothing. What else a status brings along is nobody's to change by it. */
 const controlPlane = (known: Known) => [{ name: 'not-the-control-plane-s-status', expression: `!(${byControlPlane(known)} && ${staysIn('labels')} && ${staysIn('annotations')})` }];
 
+/** Which is asked about wherever it is written. */
+const notTheOperators = ({ operatorUser = OPERATOR_USER }: Known) => ({ name: 'not-the-operator-s-status-of-a-pod', expression: `!(request.userInfo.username == ${JSON.stringify(operatorUser)} && request.resource.resource == "pods")` });
+
 /** Failing open: the definitions have to be there before this program, and what is done to them is in the audit log and on the ledger later. */
 const OWN_DEFINITIONS = { failurePolicy: 'Ignore', matchConditions: [{ name: 'own', expression: `oldObject.metadata.name.endsWith(".${GROUP}")` }] };
 
@@ -146,7 +149,7 @@ export function webhookConfigurations(reachable: Reachable, known: Known = {}): 
       webhooks: [
         hook('admission', PATHS.validate, kubernetes, reachable, { ...elsewhere, ...kubernetesOwn(known) }),
         hook('resources', PATHS.validate, own, reachable, elsewhere),
-        hook('status', PATHS.validate, askedIn('status'), reachable, { ...elsewhere, matchConditions: controlPlane(known) }),
+        hook('status', PATHS.validate, askedIn('status'), reachable, { ...elsewhere, matchConditions: [...controlPlane(known), notTheOperators(known)] }),
         hook('erasure', PATHS.validate, askedIn('erasure'), reachable, { ...elsewhere, ...ERASURES }),
         hook('definitions', PATHS.validate, askedIn('definitions'), reachable, { ...elsewhere, ...OWN_DEFINITIONS }),
         hook('operator', PATHS.validate, ofOperator, reachable, operators(known)),

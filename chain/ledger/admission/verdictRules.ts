@@ -35,13 +35,14 @@ export function mustBeReproducible({ reader, policy, span }: VerdictContext, { f
   mustFitAdmission(reader, facts);
   mustFitConnection(reader, facts);
   mustFitDecision(reader, { facts, verdict });
-  if (reproduced.get(verdict) === set) return;
+  const known = reproduced.get(set) ?? new WeakSet();
+  if (known.has(verdict)) return;
   mustEqual(verdict, evaluate(set, facts));
-  reproduced.set(verdict, set);
+  reproduced.set(set, known.add(verdict));
 }
 
-/** A memory of pure results: a verdict is read once with its facts, recomputed when it comes in, and met again in its block. */
-const reproduced = new WeakMap<Verdict, PolicySet>();
+/** A memory of pure results: a verdict is read once with its facts, recomputed when it comes in, and met again in its block. It keeps neither alive. */
+const reproduced = new WeakMap<PolicySet, WeakSet<Verdict>>();
 
 /** Throws Refusal 'VerdictMismatch' unless the verdict is the one recomputed here. */
 export function mustEqual(verdict: Verdict, own: Verdict): void {

@@ -137,13 +137,13 @@ describe('put', () => {
   });
 
   it('refuses, since protocol version 2, a policy with which all would take too much memory, but none that makes it less', () => {
-    const large = new TestChain(testGenesis({ protocol: 2 }));
+    const large = new TestChain(governedGenesis({ protocol: 2 }));
     const [rule] = policyPut().spec.rules;
-    const putLarge = (name: string, length: number, generation = 1) => {
-      const rules = Array.from({ length }, (_, index) => ({ ...rule!, name: `r${index}`, requirement: { expression: `pod.priority in [${'1,'.repeat(200)}${index}]` } }));
-      return large.run('operator', 'policy.put', policyPut(name, { generation, spec: { ...policyPut().spec, rules } }));
-    };
-    expect(['a', 'b', 'c', 'd', 'e'].map((name) => putLarge(name, 64).outcome)).not.toContain('refused');
+    const specOf = (length: number) => ({ ...policyPut().spec, rules: Array.from({ length }, (_, index) => ({ ...rule!, name: `r${index}`, requirement: { expression: `pod.priority in [${'1,'.repeat(200)}${index}]` } })) });
+    const putLarge = (name: string, length: number, generation = 1) => large.run('operator', 'policy.put', policyPut(name, { generation, spec: specOf(length) }));
+    const propose = (...names: string[]) => large.run('bank', 'proposal.submit', { title: 't', reason: '', content: { kind: 'PolicyChange', changes: names.map((name) => ({ do: 'putPolicy', name, spec: specOf(64) })) } }).code;
+    expect(['a', 'b', 'c', 'd'].map((name) => putLarge(name, 64).outcome)).not.toContain('refused');
+    expect([propose('a', 'e'), propose('e', 'f'), putLarge('e', 64).code]).toEqual(['Proposed', 'LimitReached', 'Registered']);
     expect(putLarge('f', 64)).toMatchObject({ code: 'LimitReached', reason: expect.stringContaining('bytes of memory') as string });
     expect([putLarge('a', 1, 2).outcome, putLarge('f', 64).outcome]).toEqual(['applied', 'applied']);
   });

@@ -15,9 +15,10 @@ export const MAX_MEMBERS = 2_000;
 type MemberKind = PolicySetMember['kind'];
 
 // A remembered set counts only for the same content: two proposals for one height may make different sets.
-const sets = new LRUCache<number, { text: string; set: PolicySet }>({ maxSize: 32, sizeCalculation: ({ set }) => Math.min(16, 1 + Math.floor(rulesOf(set) / 2_000)) });
-const rulesOf = ({ policies }: PolicySet): number => policies.reduce((sum, { spec }) => sum + spec.rules.length, 0);
-// A spec keeps its compiled form alive, and a set its specs. There is room for the largest set (setCost.ts), and half as much again.
+const sets = new LRUCache<number, { text: string; set: PolicySet }>({ maxSize: 32, sizeCalculation: ({ set }) => Math.min(16, 1 + Math.floor(bytesOf(set) / 2 ** 22)) });
+/** Each set has an index of its own of these. */
+const bytesOf = ({ policies, rules }: PolicySet): number => [...policies, ...rules].reduce((sum, { spec }) => sum + specBytes(spec), 0);
+// A spec keeps its compiled form alive, and a set its specs. A set that has more, at the limits of setCost.ts, is read anew when it changes.
 const specs = new LRUCache<string, object>({ max: 4_096, maxSize: 96 * 2 ** 20, sizeCalculation: specBytes, dispose: () => sets.clear() });
 
 export function policyPointer(reader: StateReader): PolicySetPointer {

@@ -131,7 +131,7 @@ function mustBeAllowed<K extends Kind>(kind: K, { faults, mayPut }: KindRules<K>
   const object = { apiVersion: API_VERSION, kind, metadata: { name }, spec } as unknown as ResourceByKind[K];
   const errors = [...validateResource(object), ...faults(spec, name, protocolAt(state, block.height))];
   if (errors.length > 0) throw new Refusal('InvalidSpec', formatFieldErrors(errors));
-  if ((kind === 'BisoPolicy' || kind === 'TrafficRule') && protocolAt(state, block.height) >= 2) mustBeAffordable(state, kind, name, spec as Parameters<typeof mustBeAffordable>[3]);
+  if (protocolAt(state, block.height) >= 2) mustBeAffordable(state, [{ kind, name, spec }]);
 }
 
 function remove(kind: Kind, { mayRemove }: Pick<KindRules<never>, 'mayRemove'>): OperationKind<RemoveType> {

@@ -8,6 +8,7 @@ import type { AffectedWorkloads, PolicyChange, ProposalContent } from '../../../
 import { Refusal } from '../../ledgerError.js';
 import type { BlockContext } from '../../operation.js';
 import { changePolicyMember, mayChangePolicyMember } from '../../policySet/policySetOperations.js';
+import { mustBeAffordable } from '../../policySet/setCost.js';
 import { protocolAt } from '../../protocol/protocol.js';
 import type { Overlay } from '../../state.js';
 
@@ -26,6 +27,8 @@ const MAX_READ = 16 * 2 ** 20;
 function check(state: Overlay, block: BlockContext, { changes }: Content): void {
   if (changes.length === 0) throw new Refusal('InvalidProposal', 'content.changes is empty; name a policy or rule');
   for (const change of changes) mayChangePolicyMember(state, block, change);
+  const [first, ...others] = changes.flatMap((change) => ('spec' in change ? [{ kind: change.do === 'putRule' ? 'TrafficRule' : 'BisoPolicy', name: change.name, spec: change.spec }] : []));
+  if (others.length > 0 && protocolAt(state, block.height) >= 2) mustBeAffordable(state, [first!, ...others]);
 }
 
 function apply(state: Overlay, block: BlockContext, { changes }: Content, id: string): string {
