@@ -320,7 +320,7 @@ describe('transitions', () => {
   it('changes status only through its subresource', async () => {
     const rule = await create(sample('TrafficRule'), false);
     const written = await put(setPath(structuredClone(rule), 'status', { state: 'Active' }));
-    expect(written.status).toBeUndefined();
+    expect(written.status).toEqual({ observedGeneration: 0 });
   });
 });
 

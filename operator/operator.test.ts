@@ -16,6 +16,7 @@ import { createInformers } from './informers.js';
 import { PodBooks } from './ledger/podBooks.js';
 import { Operator } from './operator.js';
 import type { KubeApi } from '../kube/kubeApi.js';
+import { KubeError } from '../kube/kubeError.js';
 import { RESOURCES, type KubeObject, type Pod } from '../kube/kubeObject.js';
 import { createMetrics } from './runtime/metrics.js';
 import { honestVerdict } from './testing/honestVerdict.js';
@@ -29,7 +30,7 @@ const clusterOf = (objects: Record<string, KubeObject>, written: (path: string, 
     return Promise.resolve(object);
   };
   return {
-    get: (path: string) => Promise.resolve({ items: objects[path] ? [objects[path]] : [], metadata: { resourceVersion: '1' } }),
+    get: (path: string) => (path.includes('/deployments/') ? Promise.reject(new KubeError('NotFound', 404, path)) : Promise.resolve({ items: objects[path] ? [objects[path]] : [], metadata: { resourceVersion: '1' } })),
     watch: () => new Promise(() => undefined),
     patch: (path: string, _type: string, object: KubeObject) => write(path, object),
     create: write,
