@@ -12,24 +12,23 @@ const withoutHash = ({ terms }: AgreementSpec): string[] => terms.requiredPolici
 
 /** `terms.policyHashes` for the policies in these files and folders, and a line for each that says where it was found. Throws CliError when one is not there, or is not what the agreement or its signatures are for. */
 export function agreedHashes(spec: AgreementSpec, files: readonly string[]): { policyHashes: Record<string, string>; sources: string[] } {
-  const [hashes, fileOf] = [new Map<string, string>(), new Map<string, string>()];
+  const found = new Map<string, { hash: string; file: string }>();
   for (const manifest of readManifests(FLAG, files, { isSigned: true }).filter(({ kind }) => kind === 'BisoPolicy')) {
     for (const { name, spec: text } of policiesOf([manifest]).policies) {
       const hash = hashOfJson(text);
-      if (spec.terms.requiredPolicies.includes(name) && (hashes.get(name) ?? hash) !== hash) throw new CliError(`${FLAG}: ${manifest.file} has a second text of BisoPolicy ${name}; name only the file that you have read`);
-      hashes.set(name, hash);
-      fileOf.set(name, manifest.file);
+      if (spec.terms.requiredPolicies.includes(name) && (found.get(name)?.hash ?? hash) !== hash) throw new CliError(`${FLAG}: ${manifest.file} has a second text of BisoPolicy ${name}; name only the file that you have read`);
+      found.set(name, { hash, file: manifest.file });
     }
   }
-  const absent = spec.terms.requiredPolicies.filter((name) => !hashes.has(name));
+  const absent = spec.terms.requiredPolicies.filter((name) => !found.has(name));
   if (absent.length > 0) throw new CliError(`${FLAG}: has no BisoPolicy ${absent.join(', ')}, which the agreement requires; name the file of each`);
-  const other = otherThanAgreed(spec.terms, (name) => hashes.get(name));
+  const other = otherThanAgreed(spec.terms, (name) => found.get(name)?.hash);
   if (other.length > 0) throw new CliError(`${FLAG}: the agreement is for another text of BisoPolicy ${other.join(', ')} than yours; get the one that spec.terms.policyHashes names, and read it`, 1);
   const signers = spec.signatures.map(({ party }) => party);
   if (signers.length > 0 && withoutHash(spec).length > 0)
     throw new CliError(`${FLAG}: ${signers.join(' and ')} signed for any text of BisoPolicy ${withoutHash(spec).join(', ')}; take spec.signatures out, sign, and have the others sign again`, 1);
   const required = spec.terms.requiredPolicies;
-  return { policyHashes: Object.fromEntries(required.map((name) => [name, hashes.get(name)!])), sources: required.map((name) => `BisoPolicy ${name} as in ${fileOf.get(name)}`) };
+  return { policyHashes: Object.fromEntries(required.map((name) => [name, found.get(name)!.hash])), sources: required.map((name) => `BisoPolicy ${name} as in ${found.get(name)!.file}`) };
 }
 
 /** For who signs without files: what the signature then leaves open. */

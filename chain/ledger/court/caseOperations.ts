@@ -14,7 +14,7 @@ import { findMember } from '../policySet/policySet.js';
 import { protocolAt } from '../protocol/protocol.js';
 import { accountBehind } from '../rewards/participants.js';
 import { appealSlash, slashOf } from '../slashing/slash.js';
-import { validatorsInForce } from '../staking/validatorsInForce.js';
+import { isValidatorInForce } from '../staking/validatorsInForce.js';
 import type { Overlay } from '../state.js';
 import { arbitratorOperations, isReplaced } from './arbitrators.js';
 import { caseObject, caseOf, countBallots, enter, LAST_TIER, newCase, startReveal, writeCase } from './caseLife.js';
@@ -100,7 +100,7 @@ const mustBeAbout: Readonly<Record<Remedy, SubjectRule>> = {
     if (agreement?.state !== 'InForce') throw new Refusal('AgreementEnded', `subject "${subject}": no such agreement is in force`);
     if (protocolAt(state, block.height) < 2) return;
     const parties = partiesOf(state, subject);
-    const isValidator = validatorsInForce(state, block).some(({ ed25519PublicKey }) => ed25519PublicKey === claimant);
+    const isValidator = isValidatorInForce(state, block, claimant);
     const stranger = [...(isValidator ? [] : [claimant]), respondent].find((account) => !parties.some(({ publicKey }) => publicKey === account));
     if (stranger !== undefined)
       throw new Refusal('InvalidCase', `subject "${subject}": account ${stranger} is no party to it; one of its parties (${parties.map(({ name }) => name).join(' and ')}), or a validator, sues another`);
@@ -150,7 +150,7 @@ function reveal({ payload: { caseId, ballot }, body: { sender }, state, block }:
 function losesToo(state: Overlay, block: BlockContext, { claimant, respondent, remedy, subject, amount, decisions }: CaseRecord, { loser, sender }: { loser: string; sender: string }): boolean {
   const isNew = protocolAt(state, block.height) >= 2;
   if (sender === claimant) return isNew && remedy === 'Compensation' && decisions.at(-1)!.award < amount;
-  if (loser === NETWORK) return !(isNew && sender === respondent) && validatorsInForce(state, block).some(({ ed25519PublicKey }) => ed25519PublicKey === sender);
+  if (loser === NETWORK) return !(isNew && sender === respondent) && isValidatorInForce(state, block, sender);
   return isNew && remedy === 'TerminateAgreement' && loser === respondent && partiesOf(state, subject).some(({ publicKey }) => publicKey === sender);
 }
 

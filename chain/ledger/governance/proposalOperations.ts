@@ -6,7 +6,7 @@ import { schedule } from '../due/due.js';
 import { Refusal } from '../ledgerError.js';
 import { applied, type Effect, type Operation, type OperationTable } from '../operation.js';
 import { protocolAt } from '../protocol/protocol.js';
-import { validatorsInForce } from '../staking/validatorsInForce.js';
+import { isValidatorInForce } from '../staking/validatorsInForce.js';
 import { rulesOf } from './contentRules.js';
 import { CLOSE_DUE, closeVote, isDecided, openProposals, proposalOf, writeProposal } from './proposalLife.js';
 import { VOTING_RULES } from './tally.js';
@@ -20,7 +20,7 @@ function submit({ id, payload: { title, reason, content }, body: { sender }, sta
   if (/^[0-9a-f]{64}$/.test(title) && protocolAt(state, block.height) >= 2) throw new Refusal('InvalidProposal', 'title: has the form of an id of a proposal; say in words what is proposed');
   const open = openProposals(state);
   const own = open.filter((other) => proposalOf(state, other).proposer === sender).length;
-  const isFull = open.length >= MAX_OPEN && !(protocolAt(state, block.height) >= 2 && validatorsInForce(state, block).some(({ ed25519PublicKey }) => ed25519PublicKey === sender));
+  const isFull = open.length >= MAX_OPEN && !(protocolAt(state, block.height) >= 2 && isValidatorInForce(state, block, sender));
   if (isFull || own >= MAX_OPEN_EACH)
     throw new Refusal('LimitReached', `${open.length} proposals are open, ${own} of this account; at most ${MAX_OPEN} and ${MAX_OPEN_EACH} may be: wait until one is closed`);
   const { check, affected } = rulesOf(content);
@@ -59,7 +59,7 @@ function submit({ id, payload: { title, reason, content }, body: { sender }, sta
 
 function vote({ payload: { proposal: id, approve }, body: { sender }, state, block }: Operation<'proposal.vote'>): Effect {
   const record = proposalOf(state, id);
-  if (!validatorsInForce(state, block).some(({ ed25519PublicKey }) => ed25519PublicKey === sender))
+  if (!isValidatorInForce(state, block, sender))
     throw new Refusal('NotPermitted', `account ${accountOf(state, sender).name} is no validator of the set in force; only those vote`);
   if (record.state !== 'Voting' || block.timestamp >= record.closesAt)
     throw new Refusal('TooLate', `the vote on proposal ${id} closed at ${new Date(record.closesAt).toISOString()}, or was decided before; it is ${record.state}`);

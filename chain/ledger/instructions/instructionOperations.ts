@@ -9,7 +9,7 @@ import { proposalOperations } from '../governance/proposalOperations.js';
 import { Refusal } from '../ledgerError.js';
 import type { Effect, Operation, OperationKind, OperationTable } from '../operation.js';
 import { protocolAt } from '../protocol/protocol.js';
-import { validatorsInForce } from '../staking/validatorsInForce.js';
+import { isValidatorInForce } from '../staking/validatorsInForce.js';
 import type { Overlay } from '../state.js';
 import { LEDGER_ACTOR } from '../systemEvent.js';
 
@@ -35,7 +35,7 @@ function voteItself(operation: Operation<'proposal.vote'>): Effect {
   if (protocolAt(state, block.height) < 2) return kinds['proposal.vote'].execute(operation);
   state.write(key, { serial: Math.max(lastSerial(state, key), block.timestamp) });
   // Votes are signed under a proposal that is only a file yet, too. Not thrown, so that the serial stays written.
-  if (state.get(governanceKeys.proposal(payload.proposal)) === undefined && validatorsInForce(state, block).some(({ ed25519PublicKey }) => ed25519PublicKey === body.sender))
+  if (state.get(governanceKeys.proposal(payload.proposal)) === undefined && isValidatorInForce(state, block, body.sender))
     return { outcome: 'refused', code: 'UnknownProposal', reason: `proposal ${payload.proposal} is not on the ledger; votes on it that this validator signed before this block's time will not count` };
   return kinds['proposal.vote'].execute(operation);
 }

@@ -163,7 +163,7 @@ function mustNotBeGoverned(state: Overlay, kind: Kind, name: string): void {
   throw new Refusal('GovernedByVote', `${kind} ${name} was put by proposal ${by.proposal}; only another proposal can change or remove it`);
 }
 
-const VOTED = {
+export const VOTED = {
   putPolicy: { kind: 'BisoPolicy', rules: policyRules },
   removePolicy: { kind: 'BisoPolicy', rules: policyRules },
   putRule: { kind: 'TrafficRule', rules: trafficRules },

@@ -12,7 +12,7 @@ type Spec = BisoPolicySpec | TrafficRuleSpec;
 const MAX_SET_COST = 12_000_000;
 /** A quarter of the heap that the chart gives a webhook. */
 const MAX_SET_BYTES = 64 * 2 ** 20;
-/** Of all exceptions, and of all EncClusters: 2,000 ordinary ones have half of it. */
+/** Of all exceptions, and of all EncClusters: 2,000 small exceptions are reckoned at 5 MiB. */
 const MAX_KIND_BYTES = 32 * 2 ** 20;
 
 /** Specs are the same objects for as long as they are remembered. */

@@ -2,7 +2,7 @@
 import type { MeterRecord } from '../../economyTypes.js';
 import { stateKeys, type NodeRecord } from '../../types.js';
 import type { BlockContext } from '../operation.js';
-import { validatorsInForce } from '../staking/validatorsInForce.js';
+import { isValidatorInForce } from '../staking/validatorsInForce.js';
 import type { Overlay } from '../state.js';
 
 export const METERS = 'meter/';
@@ -20,7 +20,7 @@ export const isValidator = ({ participant }: { participant: string }): boolean =
 export function accountBehind(state: Overlay, block: BlockContext, participant: string): string | undefined {
   if (participant.startsWith(NODE)) return state.read<NodeRecord>(stateKeys.node(participant.slice(NODE.length)))?.operator;
   const key = participant.slice(VALIDATOR.length);
-  const member = participant.startsWith(VALIDATOR) && validatorsInForce(state, block).some(({ ed25519PublicKey }) => ed25519PublicKey === key);
+  const member = participant.startsWith(VALIDATOR) && isValidatorInForce(state, block, key);
   return member && state.get(stateKeys.account(key)) !== undefined ? key : undefined;
 }
 

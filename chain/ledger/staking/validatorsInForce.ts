@@ -15,6 +15,10 @@ export function isValidatorAccount(state: Overlay, block: BlockContext, account:
   return validators.some(({ ed25519PublicKey }) => ed25519PublicKey === account);
 }
 
+export function isValidatorInForce(state: Overlay, block: BlockContext, account: string): boolean {
+  return validatorsInForce(state, block).some(({ ed25519PublicKey }) => ed25519PublicKey === account);
+}
+
 export function validatorsInForce(state: Overlay, { height }: BlockContext): readonly Validator[] {
   return validatorSetAt(state, height).validators;
 }

@@ -7,7 +7,7 @@ import { stateKeys, type AdmissionRecord, type NodeRecord, type SchedulingDecisi
 import type { AffectedWorkloads, PolicyChange, ProposalContent } from '../../../governanceTypes.js';
 import { Refusal } from '../../ledgerError.js';
 import type { BlockContext } from '../../operation.js';
-import { changePolicyMember, mayChangePolicyMember } from '../../policySet/policySetOperations.js';
+import { changePolicyMember, mayChangePolicyMember, VOTED } from '../../policySet/policySetOperations.js';
 import { mustBeAffordable } from '../../policySet/setCost.js';
 import { protocolAt } from '../../protocol/protocol.js';
 import type { Overlay } from '../../state.js';
@@ -21,13 +21,13 @@ const MAX_EVALUATED = 5_000;
 const MAX_STEPS = 4_000_000;
 /** Rules in force: to weigh more would itself take too long, also for a proposal that is refused. */
 const MAX_WEIGHED = 1_000;
-/** Characters of the admissions that are read at once, since version 2; parsed they can take five times as many bytes. An ordinary one has under 3,000. */
+/** Characters of the admissions that are read at once, since version 2; parsed they take several times as many bytes. The facts of a small pod have some 900. */
 const MAX_READ = 16 * 2 ** 20;
 
 function check(state: Overlay, block: BlockContext, { changes }: Content): void {
   if (changes.length === 0) throw new Refusal('InvalidProposal', 'content.changes is empty; name a policy or rule');
   for (const change of changes) mayChangePolicyMember(state, block, change);
-  const [first, ...others] = changes.flatMap((change) => ('spec' in change ? [{ kind: change.do === 'putRule' ? 'TrafficRule' : 'BisoPolicy', name: change.name, spec: change.spec }] : []));
+  const [first, ...others] = changes.flatMap((change) => ('spec' in change ? [{ kind: VOTED[change.do].kind, name: change.name, spec: change.spec }] : []));
   if (others.length > 0 && protocolAt(state, block.height) >= 2) mustBeAffordable(state, [first!, ...others]);
 }
 
