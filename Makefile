@@ -47,7 +47,7 @@ test-e2e: build ## the story and its faults, asserted on a whole cluster
 image: build ## make the image of the mainnet programs as an archive: make image OUT=mainnet.tar
 	@node dist/e2e/cluster/main.js image --out $(OUT)
 
-e2e: build ## the mainnet on real nodes: kind, the chart, and its cases (CLUSTER=local: on this machine without kind; existing: in your cluster)
+e2e: build ## the mainnet on real nodes: kind, the chart, and its cases (CLUSTER=local: on this machine without kind; existing: in your cluster; IP_FAMILY=ipv6)
 	CLUSTER=$${CLUSTER:-kind} npx vitest run --project mainnet
 
 lint-chart: build ## helm lint, the rendered chart against three Kubernetes versions, checkov, tests of the alerts

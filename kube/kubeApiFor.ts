@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import path from 'node:path';
+import { hostAndPort } from '../api/listen.js';
 import { podEnvironment } from './config.js';
 import { HttpsKubeApi, type KubeAccess, type KubeApi } from './kubeApi.js';
 import { kubeApiFromFile } from './kubeApiFromFile.js';
@@ -21,7 +22,7 @@ export function podAccess(folder: string, { KUBERNETES_SERVICE_HOST: host, KUBER
   if (!existsSync(token)) throw new KubeError('NoCluster', 0, `${token} is not there: give --kubeconfig, or run in a pod with a service account`);
   if (!host || !port) throw new KubeError('NoCluster', 0, 'KUBERNETES_SERVICE_HOST or KUBERNETES_SERVICE_PORT is not set: give --kubeconfig, or run in a pod');
   return {
-    server: `https://${host.includes(':') ? `[${host}]` : host}:${port}`,
+    server: `https://${hostAndPort({ host, port: Number(port) })}`,
     options: async () => ({ ca: await readFile(path.join(folder, 'ca.crt')), headers: { authorization: `Bearer ${(await readFile(token, 'utf8')).trim()}` } }),
   };
 }

@@ -160,7 +160,7 @@ describe('enc-operator', () => {
     ['an unknown flag', ['--colour'], "unknown option '--colour'"],
     ['no kubeconfig at that path', ['--kubeconfig', '/nowhere'], '/nowhere'],
     ['a key others may read', ['--key', 'KEY'], 'chmod 600'],
-    ['a port in use', ['--metrics-port', 'TAKEN'], 'EADDRINUSE'],
+    ['a port in use', ['--metrics-port', 'TAKEN'], 'the port on 127.0.0.1 is in use'],
   ])('ends with 2 and one line for %s', (_name, changes, message) => {
     const open = file('open.key');
     writeFileSync(open, '{}', { mode: 0o644 });

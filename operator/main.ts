@@ -1,8 +1,8 @@
 // enc-operator: reconciles the custom resources with the chain, and places and binds pods, while it holds the lease.
 import { randomUUID } from 'node:crypto';
-import { once } from 'node:events';
 import os from 'node:os';
 import { createHealthServer } from '../api/healthServer.js';
+import { listen } from '../api/listen.js';
 import { journalSignatures } from '../chain/client/journalSignatures.js';
 import { createChainClient } from '../chain/client/chainClient.js';
 import { LONG_RUNNING } from '../chain/client/timing.js';
@@ -52,7 +52,7 @@ async function run(config: OperatorConfig): Promise<number> {
   const leadership = new Leadership(election, { api, connect: () => kubeApiFor(config.kubeconfig), client, genesis: config.genesis, logger, metrics, identity, journal, nodeAccounts: config.nodeAccounts, dns: config.dns });
   let reached = false;
   const health = createHealthServer({ notReady: () => (reached ? leadership.notReady() : 'the chain is not reached yet'), metrics: () => metrics.registry.metrics() }, SILENT_CONNECTION_MS);
-  await once(health.listen(config.metricsPort, config.metricsHost), 'listening');
+  await listen(health, { host: config.metricsHost, port: config.metricsPort, flag: '--metrics-port' });
   const stopping = new AbortController();
   process.once('unhandledRejection', (error) => {
     const { code, message, stack } = describeError(error);

@@ -44,11 +44,11 @@ describe('with validators of other parties', () => {
     expect(stdout).not.toContain('"apiPort"');
   });
 
-  it('reaches one at an IPv6 address', async () => {
+  it('reaches one at an IPv6 address, and is reached by it', async () => {
     const { stdout } = await render({ external: [partner('b', { host: '2001:db8::1', peerPort: 8_300, apiPort: 8_001 })] });
     expect(stdout).toContain(',http://[2001:db8::1]:8001\n');
     expect(stdout).toContain('"host": "2001:db8::1"');
-    expect([...stdout.matchAll(/cidr: '::\/0' }\s+ports:\s+- { protocol: TCP, port: (\d+)/g)].map(([, port]) => port)).toEqual(['8300', '8001']);
+    expect([...stdout.matchAll(/cidr: '::\/0' }\s+ports:\s+- { protocol: TCP, port: (\d+)/g)].map(([, port]) => port)).toEqual(['21300', '8300', '8001']);
   });
 
   it.each(['[2001:db8::1]', 'b.example:21300', '192.0.2.1:21300', 'http://b.example'])('refuses the host %s', async (host) => {
@@ -77,6 +77,12 @@ it.each([[4, 0, 1], [4, 1, 0], [4, 2, 0], [7, 1, 1]])('with %d validators and %d
 it('lets nodes be drained of pods that are not ready, however many others are missing', async () => {
   const { stdout } = await template(chart);
   expect(stdout.match(/unhealthyPodEvictionPolicy: AlwaysAllow/g)).toHaveLength(stdout.match(/kind: PodDisruptionBudget/g)!.length);
+});
+
+it('has every program listen, and the API server call, on both families of addresses', async () => {
+  const { stdout } = await template(chart, '--set', 'resolver.replicas=1');
+  expect([...stdout.matchAll(/--(?:metrics-)?host=([^'\n]*)/g)].map(([, host]) => host)).toEqual(['::', '::', '::', '::']);
+  expect(stdout.match(/cidr: "0\.0\.0\.0\/0" }\s+- ipBlock: { cidr: "::\/0"/g)).toHaveLength(2);
 });
 
 it('lets the API server call by way of the pods that AKS and GKE have for it', async () => {

@@ -1,10 +1,10 @@
 // The webhook server: wires chain, API server, certificate and HTTPS together.
 import { readFileSync } from 'node:fs';
-import type { Server } from 'node:http';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { CommanderError } from 'commander';
 import { createHealthServer } from '../api/healthServer.js';
+import { listen } from '../api/listen.js';
 import { createChainClient } from '../chain/client/chainClient.js';
 import { LONG_RUNNING } from '../chain/client/timing.js';
 import { ChainError } from '../chain/client/chainError.js';
@@ -33,17 +33,7 @@ import { certificateFor, Upkeep } from './upkeep.js';
 const GATHER_MS = 40;
 const LAST_ANSWERS_MS = 8_000;
 
-function listen(server: Server, flag: string, port: number, host: string): Promise<void> {
-  return new Promise((resolve, reject) => {
-    server.once('error', (error: NodeJS.ErrnoException) => {
-      const why =
-        error.code === 'EADDRINUSE' ? 'is in use; stop what uses it or choose another' : `cannot be opened (${error.code ?? error.message})`;
-      reject(new ConfigError(`${flag} ${port}: the port on ${host} ${why}`));
-    });
-    server.listen(port, host, resolve);
-  });
-}
-
+const badConfig = (message: string) => new ConfigError(message);
 const reasonOf = (error: unknown) => (error instanceof Error ? error.message : String(error));
 
 function openApi(kubeconfig: string | undefined): KubeApi {
@@ -73,7 +63,7 @@ async function run(config: WebhookConfig): Promise<void> {
   const client = openChain(config, logger);
   let ready = false;
   const health = createHealthServer({ notReady: () => (ready ? undefined : 'the chain is not followed yet'), metrics: () => metrics.registry.metrics() });
-  await listen(health, '--metrics-port', config.metricsPort, config.host);
+  await listen(health, { host: config.host, port: config.metricsPort, flag: '--metrics-port' }, badConfig);
 
   const namespaces = watchNamespaces(api, logger, metrics);
   const persons = watchPersonalNames(api, logger, metrics);
@@ -100,7 +90,7 @@ async function run(config: WebhookConfig): Promise<void> {
   const clientAuthority = config.clientCa === undefined ? undefined : readFileSync(config.clientCa, 'utf8');
   const serving = await certificateFor(config);
   const server = createHttpsServer(app, serving, clientAuthority);
-  await listen(server, '--port', config.port, config.host);
+  await listen(server, { host: config.host, port: config.port, flag: '--port' }, badConfig);
 
   const upkeep = new Upkeep({ config, api, context, server, clientAuthority, metrics, logger }, serving);
   const stopping = new AbortController();

@@ -8,7 +8,8 @@ import type { EvidenceKind } from '../consensus/types.js';
 import type { NodeStatus } from './api/context.js';
 import { LedgerMetrics, type LedgerHead } from './ledgerMetrics.js';
 import { whyNotReady } from './nodeStatus.js';
-import { openPort, type Port } from './openPort.js';
+import type { Port } from '../../api/listen.js';
+import { openPort } from './openPort.js';
 
 const EVIDENCE: readonly EvidenceKind[] = ['proposal', 'prepare', 'commit', 'roundChange'];
 

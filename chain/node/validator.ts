@@ -1,5 +1,6 @@
 // One validator, put together: storage, links, consensus, mempool, sync and the HTTP API; started and stopped as a whole.
 import type { Server } from 'node:http';
+import { hostAndPort } from '../../api/listen.js';
 import { VERSION } from '../../api/version.js';
 import { bls, blsFallbackReason } from '../../crypto/bls.js';
 import { sodium } from '../../crypto/sodium.js';
@@ -113,7 +114,7 @@ export class Validator {
       throw error;
     }
     const { api, metrics, peer } = this.config;
-    const text = `${this.config.name} of chain "${this.config.genesis.chainId}" at height ${this.#chain.height}: API ${api.host}:${api.port}, metrics ${metrics.host}:${metrics.port}, peers ${peer.host}:${peer.port}`;
+    const text = `${this.config.name} of chain "${this.config.genesis.chainId}" at height ${this.#chain.height}: API ${hostAndPort(api)}, metrics ${hostAndPort(metrics)}, peers ${hostAndPort(peer)}`;
     this.hooks.logger.info('listening', { height: this.#chain.height, api, metrics, peer, bls: bls.name, ...(blsFallbackReason ? { blsFallbackReason } : {}), libsodium: sodium !== undefined, version: VERSION });
     this.#condition.report({ state: 'listening', text });
     this.#look();

@@ -1,6 +1,7 @@
 // The home of a node that is no member of the set: it follows, and may join; and the file that says who it is.
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
+import { hostAndPort } from '../../api/listen.js';
 import { homeFiles, loadGenesis, type NodeFile } from '../../chain/node/config.js';
 import { reasonOf } from '../../chain/node/nodeError.js';
 import { createFile, disk, makeDirectory } from '../../chain/node/storage/durableFile.js';
@@ -28,7 +29,7 @@ export async function makeCandidate({ from, home, name, peerAddress, apiPort, me
   if (existsSync(out)) throw new CliError(`--out ${out}: the file is there already; nothing was overwritten, name another one`);
   const { genesis, peers, api, metrics, logLevel } = networkOf(from);
   const keys = generateValidatorKeys();
-  const candidate: NewValidator = { ...validatorOf(name, keys), endpoint: textOf(peerAddress) };
+  const candidate: NewValidator = { ...validatorOf(name, keys), endpoint: hostAndPort(peerAddress) };
   const node: NodeFile = {
     api: { host: api.host, port: apiPort },
     metrics: { host: metrics.host, port: metricsPort },
@@ -67,10 +68,8 @@ export function introduction(home: string, peerAddress: HostPort): NewValidator 
   const listed = loadGenesis(files.genesis, files.checked).validatorSet.validators.find(({ ed25519PublicKey }) => ed25519PublicKey === keys.ed25519.publicKey);
   const name = listed?.address ?? readNodeFile(files.config, '--home').name;
   if (name === undefined) throw new CliError(`--home ${home}: neither its genesis nor its node.json names it; make a home that may join with "bpci validators candidate"`);
-  return { ...validatorOf(name, keys), endpoint: textOf(peerAddress) };
+  return { ...validatorOf(name, keys), endpoint: hostAndPort(peerAddress) };
 }
-
-const textOf = ({ host, port }: HostPort): string => `${host.includes(':') ? `[${host}]` : host}:${port}`;
 
 function readNodeFile(file: string, flag = '--from'): NodeFile {
   try {

@@ -2,6 +2,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
+import { hostAndPort, isWildcard } from '../../api/listen.js';
 import type { Genesis } from '../../chain/types.js';
 import type { SetStep } from '../../receipts/types.js';
 import { CliError } from '../bpci/cliError.js';
@@ -78,7 +79,7 @@ function localEndpoints(mainnet: string): string[] {
     const file = path.join(mainnet, home, 'node.json');
     if (!existsSync(file)) return [];
     const { api } = readJsonInput('node', file) as { api?: { host: string; port: number } };
-    return api ? [`http://${api.host === '0.0.0.0' ? '127.0.0.1' : api.host}:${api.port}`] : [];
+    return api ? [`http://${hostAndPort(isWildcard(api.host) ? { ...api, host: '127.0.0.1' } : api)}`] : [];
   });
 }
 

@@ -12,6 +12,7 @@ describe('readClusterConfig', () => {
       hostAddress: undefined,
       loadImage: undefined,
       networkPolicy: false,
+      ipFamily: 'ipv4',
       stateDir: path.join(checkout, '.enc/cluster'),
       cacheDir: '/h/.cache/enc-cluster',
     });
@@ -23,6 +24,10 @@ describe('readClusterConfig', () => {
   it('refuses a provider that there is not', () => {
     expect(() => readClusterConfig({ CLUSTER: 'minikube' })).toThrow('CLUSTER=minikube: must be one of local, kind, existing');
     expect(() => readClusterConfig({ ENC_NETWORK_POLICY: 'yes' })).toThrow('ENC_NETWORK_POLICY=yes: must be enforced');
+  });
+  it('has IPv6 only where a provider can', () => {
+    expect(readClusterConfig({ CLUSTER: 'kind', IP_FAMILY: 'ipv6' }).ipFamily).toBe('ipv6');
+    for (const CLUSTER of ['local', '']) expect(() => readClusterConfig({ CLUSTER, IP_FAMILY: 'ipv6' })).toThrow('IP_FAMILY=ipv6: must be ipv4, or ipv6 with CLUSTER=kind');
   });
 });
 

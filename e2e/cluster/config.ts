@@ -3,7 +3,7 @@ import os from 'node:os';
 import path from 'node:path';
 import { checkout } from '../stack/layout.js';
 import { ClusterError } from './clusterError.js';
-import type { ProviderContext, ProviderName } from './provider.js';
+import type { IpFamily, ProviderContext, ProviderName } from './provider.js';
 
 export interface ClusterConfig {
   /** CLUSTER: the provider to use; undefined lets the machine decide. */
@@ -18,6 +18,8 @@ export interface ClusterConfig {
   loadImage?: string;
   /** ENC_NETWORK_POLICY=enforced: an existing cluster does; nobody can ask it. */
   networkPolicy: boolean;
+  /** IP_FAMILY: of the addresses that nodes, pods and Services have. A kind cluster is made so; an existing one is so. */
+  ipFamily: IpFamily;
   stateDir: string;
   cacheDir: string;
 }
@@ -37,9 +39,15 @@ export function readClusterConfig(environment: NodeJS.ProcessEnv = process.env):
     hostAddress: environment.ENC_HOST_ADDRESS || undefined,
     loadImage: environment.ENC_LOAD_IMAGE || undefined,
     networkPolicy: isEnforced(environment.ENC_NETWORK_POLICY),
+    ipFamily: familyOf(environment.IP_FAMILY || 'ipv4', provider),
     stateDir: path.join(checkout, '.enc/cluster'),
     cacheDir: path.join(environment.XDG_CACHE_HOME || path.join(home, '.cache'), 'enc-cluster'),
   };
+}
+
+function familyOf(said: string, provider: string | undefined): IpFamily {
+  if (said === 'ipv4' || (said === 'ipv6' && provider !== undefined && provider !== 'local')) return said;
+  throw new ClusterError('bad-options', `IP_FAMILY=${said}: must be ipv4, or ipv6 with CLUSTER=kind or CLUSTER=existing`);
 }
 
 function isEnforced(said: string | undefined): boolean {

@@ -2,6 +2,8 @@
 
 export type ProviderName = 'local' | 'kind' | 'existing';
 
+export type IpFamily = 'ipv4' | 'ipv6';
+
 export interface NodeSpec {
   name: string;
   /** Value of topology.kubernetes.io/region: EU, US, APAC. */

@@ -36,7 +36,7 @@ beforeAll(async () => {
   const began = Date.now();
   previous = await preparePreviousVersion(path.join(mainnetStateDir, 'previous'));
   if (previous.commit) console.log(`    the previous version, ${previous.version} (commit ${previous.commit.slice(0, 12)}), compiled in ${seconds(Date.now() - began)}`);
-  else console.log('    NOTE: the version before this one is not in this repository\'s history (git fetch --unshallow); the present one under another version stands for it, so that old programs go with new ones is not shown');
+  else console.log('    NOTE: the version before this one is not in this repository\'s history (git fetch --unshallow), or knows no IPv6; the present one under another version stands for it, so that old programs go with new ones is not shown');
   mainnet = await startMainnet(VALIDATORS, previous);
   console.log(`    helm install to a first certified block, previous version: ${seconds(mainnet.firstBlockMs)}`);
 });
@@ -46,7 +46,7 @@ const inPayments = () => kubectlAccess(mainnet.kubectl, 'payments');
 /** Node's name → the public key that its agent signs with. */
 const PRINT_NODE_KEYS = "const fs=require('fs'),d='/data/node-keys/';console.log(JSON.stringify(Object.fromEntries(fs.readdirSync(d).map(f=>[f.replace(/\\.key$/,''),JSON.parse(fs.readFileSync(d+f)).publicKey]))))";
 /** Says that whoever listens at host:port, its argument, can be reached. */
-const KNOCK = "const [h,p]=process.argv[1].split(':');require('net').connect(+p,h,()=>{console.log('open');process.exit()})";
+const KNOCK = "const [,h,p]=/^\\[?(.+?)]?:(\\d+)$/.exec(process.argv[1]);require('net').connect(+p,h,()=>{console.log('open');process.exit()})";
 const seconds = (ms: number) => `${(ms / 1_000).toFixed(1)} s`;
 const heights = async () => Promise.all(mainnet.layout.endpoints.map(heightOf));
 

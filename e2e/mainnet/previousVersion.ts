@@ -3,6 +3,7 @@ import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, write
 import path from 'node:path';
 import { parse } from 'yaml';
 import { checkout } from '../stack/layout.js';
+import { readClusterConfig } from '../cluster/config.js';
 import { runCommand } from '../cluster/shell/runCommand.js';
 
 const CHART = 'charts/mainnet';
@@ -11,7 +12,7 @@ const COMPILE_WITHIN_MS = 300_000;
 export interface PreviousVersion {
   /** Of its chart. */
   version: string;
-  /** undefined where history does not reach so far: then it is the present one under another version. */
+  /** undefined where history does not reach so far, or the cluster is one of IPv6: then it is the present one under another version. */
   commit: string | undefined;
   /** Its checkout, compiled. */
   root: string;
@@ -44,7 +45,8 @@ function presentUnderAnotherVersion(folder: string): PreviousVersion {
 /** Made anew in `folder`. Packages are those that are installed here where the lock files agree; else its own are installed. */
 export async function preparePreviousVersion(folder: string): Promise<PreviousVersion> {
   const present = readFileSync(path.join(checkout, CHART, 'Chart.yaml'), 'utf8');
-  const commit = await lastCommitBefore();
+  // The version before listens on IPv4 alone.
+  const commit = readClusterConfig().ipFamily === 'ipv6' ? undefined : await lastCommitBefore();
   rmSync(folder, { recursive: true, force: true });
   mkdirSync(path.dirname(folder), { recursive: true });
   if (commit === undefined) return presentUnderAnotherVersion(folder);

@@ -1,5 +1,6 @@
 // A mainnet on a cluster of real nodes: image loaded, chart installed under the restricted Pod Security Standard, the chain reached from here.
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { isIPv6 } from 'node:net';
 import path from 'node:path';
 import { LABELS } from '../../api/labels.js';
 import { generateEd25519 } from '../../crypto/ed25519.js';
@@ -102,6 +103,8 @@ async function makeNamespace(kubectl: Kubectl): Promise<void> {
 /** As its label says, or one of both in turn where a cloud has names of its own. */
 const regionOf = ({ [LABELS.region]: own }: Record<string, string>, index: number): string => (PLACES.includes(own ?? '') ? own! : ['EU', 'US'][index % 2]!);
 
+const cidrOf = (address: string): string => `${address}/${isIPv6(address) ? 128 : 32}`;
+
 /** The parties' keys stay here; the chart learns the public ones. */
 async function valuesFor(kubectl: Kubectl, cluster: Cluster, layout: Layout): Promise<Record<string, unknown>> {
   const nodes = (await getJson<{ items: NodeObject[] }>(kubectl, ['nodes']))!.items;
@@ -110,7 +113,7 @@ async function valuesFor(kubectl: Kubectl, cluster: Cluster, layout: Layout): Pr
   if (unlabelled) throw new Error(`node ${unlabelled.metadata.name} lacks a label that the examples ask for; kubectl label node ${unlabelled.metadata.name} ${LABELS.nodeRuntime}=real`);
   const services = await getJson<{ spec: { clusterIP: string } }>(kubectl, ['service', 'kubernetes', '-n', 'default']);
   const addresses = nodes.flatMap(({ metadata, status }) =>
-    'node-role.kubernetes.io/control-plane' in metadata.labels ? status.addresses.filter(({ type }) => type === 'InternalIP').map(({ address }) => `${address}/32`) : [],
+    'node-role.kubernetes.io/control-plane' in metadata.labels ? status.addresses.filter(({ type }) => type === 'InternalIP').map(({ address }) => cidrOf(address)) : [],
   );
   mkdirSync(path.dirname(layout.keyFile('bank')), { recursive: true });
   const more = ['bank', 'processor'].map((name) => {
@@ -123,14 +126,14 @@ async function valuesFor(kubectl: Kubectl, cluster: Cluster, layout: Layout): Pr
     // Of one machine, each more would take what the validators need.
     webhooks: { autoscaling: { maxReplicas: 2 } },
     nodeAgent: { nodes: real.map(({ metadata: { name, labels } }, index) => ({ name, region: regionOf(labels, index), zone: labels[LABELS.zone] ?? '' })) },
-    networkPolicies: { apiServer: apiServerOf(cluster, addresses, `${services!.spec.clusterIP}/32`) },
+    networkPolicies: { apiServer: apiServerOf(cluster, addresses, cidrOf(services!.spec.clusterIP)) },
   };
 }
 
 /** For the chart's NetworkPolicies; ports but the chart's own only where they are known to be others. */
 function apiServerOf({ apiServer }: Cluster, controlPlane: readonly string[], service: string): { cidrs: string[]; ports?: number[] } {
   if (apiServer !== undefined) return { cidrs: [...apiServer.cidrs, service], ports: [443, apiServer.port] };
-  return { cidrs: controlPlane.length > 0 ? [...controlPlane, service] : ['0.0.0.0/0'] };
+  return { cidrs: controlPlane.length > 0 ? [...controlPlane, service] : ['0.0.0.0/0', '::/0'] };
 }
 
 const firstBlock = (layout: Layout) =>

@@ -1,5 +1,6 @@
 // The addresses at which pods serve a Service that asks the chain to share its calls. Pure: the operator and the nodes' agent come to the same ones.
 import { isIPv6 } from 'node:net';
+import { hostAndPort } from '../../api/listen.js';
 import { RUNTIME_LABELS } from '../../api/labels.js';
 import { isReady, type Pod, type Service, type ServicePort } from '../../kube/kubeObject.js';
 import { selecting } from '../../policy/labelSelector.js';
@@ -85,7 +86,7 @@ export function podEndpoints(service: Service, labels: Readonly<Record<string, s
   const at = (servicePort: ServicePort, pod: Pod): PodEndpoint[] => {
     const port = numberOf(servicePort, pod);
     if (port === undefined) return [];
-    const urlOf = (address: string) => `${schemeOf(servicePort)}://${isIPv6(address) ? `[${address}]` : address}:${port}`;
+    const urlOf = (host: string) => `${schemeOf(servicePort)}://${hostAndPort({ host, port })}`;
     return addressesOf(pod, service).map((address) => ({ endpointUrl: urlOf(address), address, port, servicePort, pod }));
   };
   return { endpoints: shared.flatMap((servicePort) => taken.flatMap((pod) => at(servicePort, pod))), faults };

@@ -6,6 +6,7 @@ import { decode, encode, streamEncode, type Packet } from 'dns-packet';
 import { shareConnections } from '../../api/fairShare.js';
 import { HeldBytes } from '../../api/heldBytes.js';
 import { http, KEEP_ALIVE_MS } from '../../api/http.js';
+import { listen, whyNotOpened } from '../../api/listen.js';
 import { oneAtATime } from '../../api/oneAtATime.js';
 import { dnsAnswer, overUdp } from './dnsAnswer.js';
 import type { ServiceTable } from './serviceTable.js';
@@ -29,7 +30,7 @@ export async function startDnsServer(table: ServiceTable, host: string, port: nu
     if (answer && from.port > 0) socket.send(answer, from.port, from.address);
   });
   await new Promise<void>((resolve, reject) => {
-    socket.once('error', reject);
+    socket.once('error', (cause) => reject(new Error(whyNotOpened({ host, port, flag: '--dns-port' }, cause), { cause })));
     socket.bind(port, host, resolve);
   });
   return socket;
@@ -44,7 +45,7 @@ const UNREAD_BYTES = 1_048_576;
 const ALL_UNREAD_BYTES = 16 * UNREAD_BYTES;
 
 /** The same over TCP, for answers that do not fit a datagram: each message after its length in two bytes (RFC 1035, 4.2.2). */
-export async function startDnsTcpServer(table: ServiceTable, host: string, port: number): Promise<net.Server> {
+export function startDnsTcpServer(table: ServiceTable, host: string, port: number): Promise<net.Server> {
   const server = net.createServer((socket) => {
     let waiting = Buffer.alloc(0);
     socket.setTimeout(IDLE_MS, () => socket.destroy());
@@ -59,19 +60,11 @@ export async function startDnsTcpServer(table: ServiceTable, host: string, port:
     });
   });
   shareConnections(server, CONNECTIONS.dns);
-  await listening(server, host, port);
-  return server;
-}
-
-async function listening(server: net.Server, host: string, port: number): Promise<void> {
-  await new Promise<void>((resolve, reject) => {
-    server.once('error', reject);
-    server.listen(port, host, resolve);
-  });
+  return listen(server, { host, port, flag: '--dns-port' });
 }
 
 /** GET /v1/services, GET /v1/services/{namespace}/{name}; /healthz, /readyz. */
-export async function startHttpServer(table: ServiceTable, host: string, port: number): Promise<Server> {
+export function startHttpServer(table: ServiceTable, host: string, port: number): Promise<Server> {
   const held = new HeldBytes(ALL_UNREAD_BYTES);
   const listener: RequestListener = ({ method, url = '/' }, answer) => {
     const send = (status: number, body: unknown) =>
@@ -89,6 +82,5 @@ export async function startHttpServer(table: ServiceTable, host: string, port: n
   };
   const server = http.createServer({ keepAliveTimeout: KEEP_ALIVE_MS }, oneAtATime(listener));
   shareConnections(server, CONNECTIONS.http);
-  await listening(server, host, port);
-  return server;
+  return listen(server, { host, port, flag: '--http-port' });
 }

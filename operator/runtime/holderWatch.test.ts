@@ -1,4 +1,5 @@
 import net from 'node:net';
+import type { NetworkInterfaceInfo } from 'node:os';
 import { describe, expect, it, vi } from 'vitest';
 import { HolderWatch, knock, reachableAt, type HolderState, type Knock } from './holderWatch.js';
 
@@ -78,6 +79,11 @@ describe('knock', () => {
 
 describe('reachableAt', () => {
   it('puts an IPv6 address into brackets', () => expect(reachableAt('fd00::1', 80)).toBe('[fd00::1]:80'));
+
+  it('passes over the addresses that only their own link reaches', () => {
+    const own = [{ family: 'IPv4', address: '169.254.172.2' }, { family: 'IPv6', address: 'fe80::1', scopeid: 3 }, { family: 'IPv6', address: '2001:db8::7', scopeid: 0 }];
+    expect(reachableAt('::', 80, () => ({ eth0: own as NetworkInterfaceInfo[] }))).toBe('[2001:db8::7]:80');
+  });
 
   it('names an address of this machine for a process that listens at all of them', () => {
     const address = reachableAt('0.0.0.0', 9_000);

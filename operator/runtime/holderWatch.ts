@@ -1,20 +1,21 @@
 // Whether the holder of a lease is gone before its lease is over: where it listened, nobody does any more.
 import net from 'node:net';
 import os from 'node:os';
+import { hostAndPort, isWildcard } from '../../api/listen.js';
 
 /** A process that lives answers within milliseconds; for one that does not, its lease is waited for. */
 const KNOCK_MS = 100;
-const EVERYWHERE = ['0.0.0.0', '::'];
 
 /** An open connection, or why there is none. */
 export type Knock = Pick<net.Socket, 'destroyed' | 'destroy' | 'once'> | 'refused' | 'silent';
 
-const isLinkLocal = (own: os.NetworkInterfaceInfo): boolean => own.family === 'IPv6' && own.scopeid !== 0;
+/** Pods of an IPv6 cluster can have such an address of IPv4 besides, for their way out, as on EKS. */
+const isLinkLocal = (own: os.NetworkInterfaceInfo): boolean => (own.family === 'IPv6' ? own.scopeid !== 0 : own.address.startsWith('169.254.'));
 
 /** host:port by which others reach what listens there; undefined on a machine without a network. */
-export function reachableAt(host: string, port: number): string | undefined {
-  const address = EVERYWHERE.includes(host) ? Object.values(os.networkInterfaces()).flatMap((all = []) => all).find((own) => !own.internal && !isLinkLocal(own))?.address : host;
-  return address && `${net.isIPv6(address) ? `[${address}]` : address}:${port}`;
+export function reachableAt(host: string, port: number, interfaces = os.networkInterfaces): string | undefined {
+  const address = isWildcard(host) ? Object.values(interfaces()).flatMap((all = []) => all).find((own) => !own.internal && !isLinkLocal(own))?.address : host;
+  return address && hostAndPort({ host: address, port });
 }
 
 /** Rejects when it is no host:port. */

@@ -11,7 +11,7 @@ import { ChainError } from '../../chain/client/chainError.js';
 import type { CaseRecord } from '../../chain/courtTypes.js';
 import type { Genesis } from '../../chain/types.js';
 import { mustAgree } from './start.js';
-import { listen, courtApplication } from './server.js';
+import { serve, courtApplication } from './server.js';
 import { courtRoutes, type CourtContext } from './routes.js';
 
 const DEEP = '['.repeat(50_000) + ']'.repeat(50_000);
@@ -42,7 +42,7 @@ let server: Server;
 let base: string;
 
 beforeAll(async () => {
-  server = await listen(courtApplication(context, (error) => reported.push(error), new HeldBytes(1_000_000)), '127.0.0.1', 0);
+  server = await serve(courtApplication(context, (error) => reported.push(error), new HeldBytes(1_000_000)), '127.0.0.1', 0);
   base = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
 });
 afterAll(() => new Promise((resolve) => server.close(resolve)));

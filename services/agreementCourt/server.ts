@@ -4,6 +4,7 @@ import express, { type Express, type NextFunction, type Request, type Response }
 import { shareConnections } from '../../api/fairShare.js';
 import { http, KEEP_ALIVE_MS } from '../../api/http.js';
 import { HeldBytes } from '../../api/heldBytes.js';
+import { listen } from '../../api/listen.js';
 import { oneAtATime } from '../../api/oneAtATime.js';
 import { CourtError, courtErrorOf } from './courtError.js';
 import { courtRoutes, type CourtContext, type CourtRoute } from './routes.js';
@@ -66,13 +67,9 @@ function openApi(routes: CourtRoute[]): object {
   return { openapi: '3.1.0', info: { title: 'Agreement Court', version: '1', description: 'What is read is proved by a certified header; what is written was signed by whoever it binds.' }, paths };
 }
 
-/** Throws CourtError 'Unavailable' naming the port when it cannot be opened. */
-export async function listen(app: Express, host: string, port: number): Promise<Server> {
+/** Rejects with CourtError 'Unavailable' naming the port when it cannot be opened. */
+export function serve(app: Express, host: string, port: number): Promise<Server> {
   const server = http.createServer({ headersTimeout: 10_000, requestTimeout: 30_000, keepAliveTimeout: KEEP_ALIVE_MS }, oneAtATime(app));
   shareConnections(server, MAX_CONNECTIONS);
-  await new Promise<void>((resolve, reject) => {
-    server.once('error', (cause: NodeJS.ErrnoException) => reject(new CourtError('Unavailable', `--court-api-port ${port}: cannot be opened (${cause.code}); stop what uses it or choose another`, 'court-api-port', { cause })));
-    server.listen(port, host, resolve);
-  });
-  return server;
+  return listen(server, { host, port, flag: '--court-api-port' }, (message, options) => new CourtError('Unavailable', message, 'court-api-port', options));
 }

@@ -1,4 +1,5 @@
 // Starts the court: a verifying client of the chain, its threshold compared with the ledger's, and the API.
+import { hostAndPort } from '../../api/listen.js';
 import { ChainError } from '../../chain/client/chainError.js';
 import { createChainClient } from '../../chain/client/chainClient.js';
 import type { ChainClient } from '../../chain/client/types.js';
@@ -7,7 +8,7 @@ import type { Genesis } from '../../chain/types.js';
 import type { CourtConfig } from './config.js';
 import { CourtError } from './courtError.js';
 import { postToValidator } from './relay.js';
-import { courtApplication, listen } from './server.js';
+import { courtApplication, serve } from './server.js';
 
 const BPI = 1_000_000;
 const TRY_MS = 10_000;
@@ -29,7 +30,7 @@ export async function startCourt(config: CourtConfig, print: (line: string) => v
   let ready = false;
   const context = { client, endpoints, post: postToValidator, jurisdiction, arbitrationThreshold, legalFrameworkVersion, ready: () => ready };
   const app = courtApplication(context, (error) => print(`error: ${(error as Error).stack ?? String(error)}`));
-  const server = await listen(app, host, courtApiPort);
+  const server = await serve(app, host, courtApiPort);
   const stop = async () => {
     await new Promise((resolve) => {
       server.close(resolve);
@@ -37,7 +38,7 @@ export async function startCourt(config: CourtConfig, print: (line: string) => v
     });
     await client.stop();
   };
-  print(`agreement court of ${jurisdiction} on http://${host}:${courtApiPort}`);
+  print(`agreement court of ${jurisdiction} on http://${hostAndPort({ host, port: courtApiPort })}`);
   const patience = {
     isFinal: (error: unknown) => !(error instanceof ChainError) || error.code === 'BadConfiguration',
     tell: (error: unknown) => print(`the chain cannot be followed yet; trying again: ${(error as Error).message}`),

@@ -1,10 +1,10 @@
 #!/usr/bin/env node
 // The traffic light: wires chain, decisions and HTTP together (the plan: traffic-light start).
-import type { Server } from 'node:http';
 import { CommanderError } from 'commander';
 import winston from 'winston';
 import { shareConnections } from '../../api/fairShare.js';
 import { http, KEEP_ALIVE_MS } from '../../api/http.js';
+import { listen } from '../../api/listen.js';
 import { oneAtATime } from '../../api/oneAtATime.js';
 import { createChainClient } from '../../chain/client/chainClient.js';
 import { LONG_RUNNING } from '../../chain/client/timing.js';
@@ -27,13 +27,6 @@ async function reachable(url: string | undefined): Promise<string> {
   if (url === undefined) return 'not named';
   const answer = await fetch(`${url}/healthz`, { signal: AbortSignal.timeout(ASK_SERVICE_MS) }).catch(() => undefined);
   return answer?.ok ? 'answers' : 'does not answer';
-}
-
-function listen(server: Server, { dashboardPort, host }: TrafficLightConfig): Promise<void> {
-  return new Promise((resolve, reject) => {
-    server.once('error', (error: NodeJS.ErrnoException) => reject(new Error(`--dashboard-port ${dashboardPort}: ${error.code === 'EADDRINUSE' ? `the port is in use on ${host}; stop what uses it or choose another` : error.message}`)));
-    server.listen(dashboardPort, host, resolve);
-  });
 }
 
 async function run(config: TrafficLightConfig): Promise<void> {
@@ -69,7 +62,7 @@ async function run(config: TrafficLightConfig): Promise<void> {
   });
   const server = http.createServer(LIMITS, oneAtATime(app));
   shareConnections(server, MAX_CONNECTIONS);
-  await listen(server, config);
+  await listen(server, { host: config.host, port: config.dashboardPort, flag: '--dashboard-port' });
 
   const stopping = new AbortController();
   const stop = async () => {

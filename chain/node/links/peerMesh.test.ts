@@ -332,6 +332,6 @@ describe('PeerMesh', () => {
 
   it('says which port is taken', async () => {
     const { nodes } = await network(1);
-    await expect(start(nodes[0]!.options)).rejects.toMatchObject({ code: 'PortInUse', message: expect.stringContaining(`127.0.0.1:${portOf(nodes[0]!)}`) });
+    await expect(start(nodes[0]!.options)).rejects.toMatchObject({ code: 'PortInUse', message: expect.stringContaining(`peer port ${portOf(nodes[0]!)}: the port on 127.0.0.1 is in use`) });
   });
 });

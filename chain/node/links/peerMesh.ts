@@ -1,7 +1,8 @@
 // The full mesh of validators: of two the roster says who dials, both know each other by key, a lost or stalled link is dialled again with jitter.
 import { createServer, Socket, type Server, type SocketConstructorOpts } from 'node:net';
+import { hostAndPort } from '../../../api/listen.js';
 import { generateX25519 } from '../../../crypto/x25519.js';
-import { NodeError } from '../nodeError.js';
+import { openPort } from '../openPort.js';
 import type { RosterMember } from '../roster.js';
 import type { ValidatorKeys } from '../validatorKeys.js';
 import type { Channel } from './channels.js';
@@ -103,13 +104,7 @@ export class PeerMesh {
 
   /** Listens, and dials whom the members say. Throws NodeError 'PortInUse'. */
   async start(): Promise<void> {
-    const { host, port } = this.options.listen;
-    await new Promise<void>((resolve, reject) => {
-      this.#server.once('error', (cause: NodeJS.ErrnoException) => {
-        reject(new NodeError('PortInUse', `peer port ${host}:${port} cannot be opened: ${cause.code ?? cause.message}; stop what uses it or choose another`, { cause }));
-      });
-      this.#server.listen(port, host, resolve);
-    });
+    await openPort(this.#server, { ...this.options.listen, flag: 'peer port' });
     this.#started = true;
     this.#members.forEach((_, index) => this.#dial(index));
   }
@@ -195,7 +190,7 @@ export class PeerMesh {
     }
     peer.dialling = true;
     const socket = new Socket({ writableHighWaterMark: SOCKET_BUFFER_BYTES } as SocketConstructorOpts).connect(address.port, address.host);
-    this.#run(socket, index, `${address.host}:${address.port}`, () => (peer.dialling = false));
+    this.#run(socket, index, hostAndPort(address), () => (peer.dialling = false));
   }
 
   /** `settled` is called once: when the handshake is over, well or not. */

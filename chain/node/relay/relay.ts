@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs';
 import type { Server } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { hostAndPort } from '../../../api/listen.js';
 import { parseAnswer } from '../../../api/parseAnswer.js';
 import { VERSION } from '../../../api/version.js';
 import { generateEd25519 } from '../../../crypto/ed25519.js';
@@ -119,7 +120,7 @@ export class Relay {
       throw error;
     }
     this.#running = Promise.all([this.#run(), this.#watchPace()]);
-    this.hooks.listening(`relay ${name} of chain "${genesis.chainId}" at height ${this.#chain.height}: API ${api.host}:${api.port}, metrics ${metrics.host}:${metrics.port}, following ${this.config.from.join(', ')}`);
+    this.hooks.listening(`relay ${name} of chain "${genesis.chainId}" at height ${this.#chain.height}: API ${hostAndPort(api)}, metrics ${hostAndPort(metrics)}, following ${this.config.from.join(', ')}`);
   }
 
   /** Far behind and with little of its own, it takes a snapshot of the validators instead. True when there is one. Rejects with TransportError while nobody answers. */

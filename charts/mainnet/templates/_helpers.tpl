@@ -46,7 +46,10 @@ app.kubernetes.io/component: {{ .component }}
 {{- end }}
 
 {{/* Of a validator outside: the addresses at which it may be. */}}
-{{- define "mainnet.anywhere" -}}{{ ternary "'::/0'" "0.0.0.0/0" (contains ":" .host) }}{{- end }}
+{{- define "mainnet.anywhere" -}}
+- ipBlock: { cidr: 0.0.0.0/0 }
+- ipBlock: { cidr: '::/0' }
+{{- end }}
 
 {{/* Accounts whose nodes are of this cluster. */}}
 {{- define "mainnet.nodeAccounts" -}}{{ prepend .Values.accounts.nodes (printf "%s-node-agent-0" (include "mainnet.name" .)) | join "," }}{{- end }}

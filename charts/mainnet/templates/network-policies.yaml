@@ -23,7 +23,7 @@ spec:
         - namespaceSelector:
             matchLabels: {{ include "mainnet.dnsNamespace" . }}
         {{- range $policies.dns.cidrs }}
-        - ipBlock: { cidr: {{ . }} }
+        - ipBlock: { cidr: {{ quote . }} }
         {{- end }}
       ports:
         {{- range $policies.dns.ports }}
@@ -33,7 +33,7 @@ spec:
     # The API server: every program but the validators needs it all the time, those for the genesis.
     - to:
         {{- range $policies.apiServer.cidrs }}
-        - ipBlock: { cidr: {{ . }} }
+        - ipBlock: { cidr: {{ quote . }} }
         {{- end }}
       ports:
         {{- range $policies.apiServer.ports }}
@@ -57,7 +57,7 @@ spec:
             matchLabels: {{- include "mainnet.selector" $validators | nindent 14 }}
         {{- if .Values.validators.external }}
         # Validators elsewhere: who may link is decided by key, not by address.
-        - ipBlock: { cidr: 0.0.0.0/0 }
+        {{- include "mainnet.anywhere" . | nindent 8 }}
         {{- end }}
       ports:
         - { protocol: TCP, port: {{ .Values.ports.peer }} }
@@ -72,7 +72,7 @@ spec:
             matchLabels: {{- toYaml . | nindent 14 }}
         {{- end }}
         {{- range $policies.apiFromCidrs }}
-        - ipBlock: { cidr: {{ . }} }
+        - ipBlock: { cidr: {{ quote . }} }
         {{- end }}
       ports:
         - { protocol: TCP, port: {{ .Values.ports.api }} }
@@ -84,7 +84,7 @@ spec:
         - { protocol: TCP, port: {{ .Values.ports.peer }} }
     {{- range .Values.validators.external }}
     - to:
-        - ipBlock: { cidr: {{ include "mainnet.anywhere" . }} }
+        {{- include "mainnet.anywhere" . | nindent 8 }}
       ports:
         - { protocol: TCP, port: {{ .peerPort | default $root.Values.ports.peer }} }
     {{- end }}
@@ -111,7 +111,7 @@ spec:
             matchLabels: {{- toYaml . | nindent 14 }}
         {{- end }}
         {{- range $policies.apiFromCidrs }}
-        - ipBlock: { cidr: {{ . }} }
+        - ipBlock: { cidr: {{ quote . }} }
         {{- end }}
       ports:
         - { protocol: TCP, port: {{ .Values.ports.api }} }
@@ -187,7 +187,7 @@ spec:
     {{- range .Values.validators.external }}
     {{- if .apiPort }}
     - to:
-        - ipBlock: { cidr: {{ include "mainnet.anywhere" . }} }
+        {{- include "mainnet.anywhere" . | nindent 8 }}
       ports:
         - { protocol: TCP, port: {{ .apiPort }} }
     {{- end }}
@@ -235,7 +235,7 @@ spec:
     {{- if or .cidrs .namespaces }}
     - to:
         {{- range .cidrs }}
-        - ipBlock: { cidr: {{ . }} }
+        - ipBlock: { cidr: {{ quote . }} }
         {{- end }}
         {{- range .namespaces }}
         - namespaceSelector:
@@ -262,7 +262,7 @@ spec:
   ingress:
     - from:
         {{- range $policies.apiServer.cidrs }}
-        - ipBlock: { cidr: {{ . }} }
+        - ipBlock: { cidr: {{ quote . }} }
         {{- end }}
         # Pods by which it calls where it reaches no others itself, as on AKS and GKE, which label them differently. Cilium takes no pod for an address.
         {{- range list "app" "k8s-app" }}

@@ -45,7 +45,7 @@ spec:
             - --key=/data/account.key
             - --lease-namespace={{ .Release.Namespace }}
             - --lease-duration={{ .Values.operator.leaseSeconds }}
-            - --metrics-host=0.0.0.0
+            - '--metrics-host=::'
             - --metrics-port={{ .Values.ports.operatorMetrics }}
             - --node-accounts={{ include "mainnet.nodeAccounts" . }}
             - {{ printf "--cluster-dns=%s" (merge (dict "namespace" (include "mainnet.dnsNamespace" . | fromJson)) .Values.networkPolicies.dns | toJson) | quote }}

@@ -44,7 +44,7 @@ spec:
             - --genesis=/data/genesis.json
             - --data-dir=/data
             - --name=$(POD_NAME)
-            - --host=0.0.0.0
+            - '--host=::'
             - --api-port={{ .Values.ports.api }}
             - --metrics-port={{ .Values.ports.metrics }}
             - --snapshot-sync-above={{ int64 .Values.relays.snapshotSyncAbove }}

@@ -43,7 +43,7 @@ spec:
             - --chain-endpoints={{ include "mainnet.endpoints" . }}
             - --genesis=/data/genesis.json
             - --node-accounts={{ include "mainnet.nodeAccounts" . }}
-            - --host=0.0.0.0
+            - '--host=::'
             - --dns-port=21153
             - --http-port=21154
           ports:
@@ -89,7 +89,7 @@ spec:
     - from:
         - namespaceSelector: {}
         {{- range .Values.networkPolicies.apiFromCidrs }}
-        - ipBlock: { cidr: {{ . }} }
+        - ipBlock: { cidr: {{ quote . }} }
         {{- end }}
       ports:
         - { protocol: UDP, port: 21153 }

@@ -48,7 +48,7 @@ spec:
             - --genesis=/data/genesis.json
             - --key=/data/account.key
             - --state-dir=/data/webhooks
-            - --host=0.0.0.0
+            - '--host=::'
             - --port={{ .Values.ports.webhooks }}
             - --metrics-port={{ .Values.ports.webhookMetrics }}
             - --register-service={{ .Release.Namespace }}/{{ $name }}-webhooks:443

@@ -1,6 +1,7 @@
 // The home of one pod of the mainnet, on its own volume: its key, made once and never shown, the genesis that it found itself in, and a validator's node.json.
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
+import { EVERYWHERE } from '../../../api/listen.js';
 import { generateEd25519, type Ed25519KeyPair } from '../../../crypto/ed25519.js';
 import { STEPS_PATH } from '../../../chain/client/answers.js';
 import { homeFiles, type NodeFile } from '../../../chain/node/config.js';
@@ -19,7 +20,6 @@ import type { ClusterSettings } from './settings.js';
 export type MemberKind = 'validator' | 'account';
 /** An empty file in the home of a validator whose name another key had in the set. */
 const NAME_TAKEN = 'name-taken';
-const EVERYWHERE = '0.0.0.0';
 
 export interface Home {
   name: string;

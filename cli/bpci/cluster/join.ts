@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs';
 import type { Server } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { EVERYWHERE, listen } from '../../../api/listen.js';
 import { http } from '../../../api/http.js';
 import type { KubeApi } from '../../../kube/kubeApi.js';
 import { KubeError } from '../../../kube/kubeError.js';
@@ -85,8 +86,5 @@ function show(identity: PublicIdentity, port: number): Promise<Server> {
     const found = request.method === 'GET' && request.url === IDENTITY_PATH;
     response.writeHead(found ? 200 : 404, { 'content-type': 'application/json' }).end(found ? body : '{}');
   });
-  return new Promise((resolve, reject) => {
-    server.once('error', (cause) => reject(new CliError(`ports.ceremony ${port}: ${cause.message}`, 1, { cause })));
-    server.listen(port, () => resolve(server));
-  });
+  return listen(server, { host: EVERYWHERE, port, flag: 'ports.ceremony' }, (message, options) => new CliError(message, 1, options));
 }

@@ -5,6 +5,7 @@ import { adminKubectl } from '../adminKubectl.js';
 import { ensureBinaries } from '../build/ensureBinaries.js';
 import { findGo } from '../build/goCommand.js';
 import { ClusterError } from '../clusterError.js';
+import { readClusterConfig } from '../config.js';
 import { labelRealNode } from '../nodes.js';
 import type { Cluster, ClusterStatus, Probe, Provider, ProviderContext, UpOptions } from '../provider.js';
 import { runCommand, tryCommand } from '../shell/runCommand.js';
@@ -70,7 +71,7 @@ export class KindProvider implements Provider {
     if (await this.#reuses(kind!, engine, options)) await runCommand(kind!, ['export', 'kubeconfig', '--name', CLUSTER_NAME], { environment });
     else await this.#create(kind!, environment, image);
     const admin = adminKubectl(kubectl!, kubeconfig);
-    if (image !== undefined) await completeCluster(admin, engine.environment);
+    if (image !== undefined) await completeCluster(admin, engine.environment, readClusterConfig().ipFamily);
     const real = options.nodes?.find((node) => node.kind === 'real') ?? { name: CONTROL_PLANE, region: 'EU', kind: 'real' as const };
     for (const [index, name] of NODES.entries()) await labelRealNode(admin, { ...real, name, region: index === 0 ? real.region : SECOND_REGION });
     if (options.nodes?.some((node) => node.kind === 'kwok')) log('kind clusters get no kwok nodes; their nodes are real');
@@ -105,7 +106,7 @@ export class KindProvider implements Provider {
     const { stateDir, log } = this.context;
     log(`creating the kind cluster '${CLUSTER_NAME}'`);
     const config = path.join(stateDir, 'kind.yaml');
-    writeFileSync(config, kindConfig(WORKERS));
+    writeFileSync(config, kindConfig(WORKERS, readClusterConfig().ipFamily));
     const own = image === undefined ? [] : ['--image', image];
     await runCommand(kind, ['create', 'cluster', '--name', CLUSTER_NAME, '--config', config, '--wait', '180s', ...own], { environment, timeoutMs: CREATED_WITHIN_MS });
   }

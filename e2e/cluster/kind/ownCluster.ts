@@ -1,18 +1,21 @@
 // What a kind cluster of an own node image needs besides kind: its configuration, routes between the nodes' pods, volumes, and a DNS that answers.
 import type { AdminKubectl } from '../adminKubectl.js';
+import type { IpFamily } from '../provider.js';
 import { applyVolumes, volumeFolders } from '../services/volumes.js';
 import { eventually } from '../shell/eventually.js';
 import { runCommand } from '../shell/runCommand.js';
 
-/** Apart from the local provider's, for both may be up on one machine; networkPolicies.yaml names the services' again. */
-const POD_SUBNET = '10.245.0.0/16';
-const SERVICE_SUBNET = '10.97.0.0/16';
+/** Apart from the local provider's, for both may be up on one machine; networkPolicies.yaml names the services' of IPv4 again. */
+const SUBNETS = {
+  ipv4: { pods: '10.245.0.0/16', services: '10.97.0.0/16' },
+  ipv6: { pods: 'fd00:10:245::/56', services: 'fd00:10:97::/112' },
+};
 const DNS_WITHIN_MS = 180_000;
 const VOLUMES = '/var/enc-volumes';
 
-export const kindConfig = (workers: number): string => `kind: Cluster
+export const kindConfig = (workers: number, family: IpFamily): string => `kind: Cluster
 apiVersion: kind.x-k8s.io/v1alpha4
-networking: { podSubnet: ${POD_SUBNET}, serviceSubnet: ${SERVICE_SUBNET}, kubeProxyMode: iptables }
+networking: { ipFamily: ${family}, podSubnet: '${SUBNETS[family].pods}', serviceSubnet: '${SUBNETS[family].services}', kubeProxyMode: iptables }
 kubeadmConfigPatches:
   - |
     kind: KubeletConfiguration
@@ -28,7 +31,14 @@ interface NodeAddress {
   status: { addresses: { type: string; address: string }[] };
 }
 
-export async function completeCluster(kubectl: AdminKubectl, environment: NodeJS.ProcessEnv): Promise<string[]> {
+async function firewallForIpv6(kubectl: AdminKubectl): Promise<void> {
+  const kept = JSON.parse(await kubectl(['-n', 'kube-system', 'get', 'daemonset/kube-router', '-o', 'jsonpath={.spec.template.spec.containers[0].args}'])) as string[];
+  const args = [...kept.filter((flag) => !/^--(service-cluster-ip-range|enable-ipv)/.test(flag)), `--service-cluster-ip-range=${SUBNETS.ipv6.services}`, '--enable-ipv4=false', '--enable-ipv6=true'];
+  await kubectl(['-n', 'kube-system', 'patch', 'daemonset/kube-router', '-p', JSON.stringify({ spec: { template: { spec: { containers: [{ name: 'kube-router', args }] } } } })]);
+}
+
+export async function completeCluster(kubectl: AdminKubectl, environment: NodeJS.ProcessEnv, family: IpFamily): Promise<string[]> {
+  if (family === 'ipv6') await firewallForIpv6(kubectl);
   const nodes = await eventually(
     'every node to have a podCIDR',
     async () => {

@@ -3,6 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { parse, stringify } from 'yaml';
+import { hostAndPort } from '../../../api/listen.js';
 import { stateKeys, type NodeRecord } from '../../../chain/types.js';
 import { generateEd25519 } from '../../../crypto/ed25519.js';
 import type { KubeApi } from '../../../kube/kubeApi.js';
@@ -95,7 +96,7 @@ function ownKubeconfig(workDir: string, namespace: string): string {
     apiVersion: 'v1',
     kind: 'Config',
     'current-context': 'pod',
-    clusters: [{ name: 'pod', cluster: { server: `https://${host.includes(':') ? `[${host}]` : host}:${port}`, 'certificate-authority': path.join(ACCOUNT, 'ca.crt') } }],
+    clusters: [{ name: 'pod', cluster: { server: `https://${hostAndPort({ host, port: Number(port) })}`, 'certificate-authority': path.join(ACCOUNT, 'ca.crt') } }],
     users: [{ name: 'pod', user: { token: readFileSync(path.join(ACCOUNT, 'token'), 'utf8').trim() } }],
     contexts: [{ name: 'pod', context: { cluster: 'pod', user: 'pod', namespace } }],
   };
