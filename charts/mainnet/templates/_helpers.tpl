@@ -294,20 +294,13 @@ template:
         {{- end }}
 {{- end }}
 
-{{/* {root, component, storage}: of those who keep the chain. Without a size, the volumes that are there keep theirs, for no upgrade can change them; new ones have room for ten months at rest. */}}
-{{- define "mainnet.chainClaim" -}}
-{{- $size := "64Gi" -}}
-{{- with (lookup "apps/v1" "StatefulSet" .root.Release.Namespace (printf "%s-%s" (include "mainnet.name" .root) .component)).spec -}}
-{{- $size = (first .volumeClaimTemplates).spec.resources.requests.storage -}}
-{{- end -}}
-{{- include "mainnet.claim" (dict "root" .root "component" .component "storage" (dict "size" (.storage.size | default $size) "className" .storage.className)) -}}
-{{- end }}
-
-{{/* {root, component, storage}. No upgrade can change its labels. */}}
+{{/* {root, component, storage}. No upgrade can change a claim: one that is there keeps its labels, and its size unless one is given. 64Gi are ten months of a chain at rest. */}}
 {{- define "mainnet.claim" -}}
 {{- $labels := .root.Values.claimLabels -}}
+{{- $size := "64Gi" -}}
 {{- with (lookup "apps/v1" "StatefulSet" .root.Release.Namespace (printf "%s-%s" (include "mainnet.name" .root) .component)).spec -}}
 {{- $labels = (first .volumeClaimTemplates).metadata.labels -}}
+{{- $size = (first .volumeClaimTemplates).spec.resources.requests.storage -}}
 {{- end -}}
 - metadata: { name: data{{ with $labels }}, labels: {{ toJson . }}{{ end }} }
   spec:
@@ -315,7 +308,7 @@ template:
     {{- with .storage.className }}
     storageClassName: {{ . }}
     {{- end }}
-    resources: { requests: { storage: {{ .storage.size }} } }
+    resources: { requests: { storage: {{ .storage.size | default $size }} } }
 {{- end }}
 
 {{/* A size of storage as a number, for Kubernetes writes 1.5Gi as 1536Mi. */}}

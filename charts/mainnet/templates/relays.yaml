@@ -67,7 +67,7 @@ spec:
         {{- include "mainnet.settingsVolume" . | nindent 8 }}
         {{- include "mainnet.genesisToken" . | nindent 8 }}
   volumeClaimTemplates:
-    {{- include "mainnet.chainClaim" (dict "root" . "component" "relay" "storage" .Values.relays.storage) | nindent 4 }}
+    {{- include "mainnet.claim" (dict "root" . "component" "relay" "storage" .Values.relays.storage) | nindent 4 }}
 ---
 # The chain for reading, without asking a validator.
 apiVersion: v1

@@ -80,7 +80,7 @@ spec:
               - configMap: { name: kube-root-ca.crt, items: [{ key: ca.crt, path: ca.crt }] }
               - downwardAPI: { items: [{ path: namespace, fieldRef: { fieldPath: metadata.namespace } }] }
   volumeClaimTemplates:
-    {{- include "mainnet.chainClaim" (dict "root" . "component" "validator" "storage" .Values.validators.storage) | nindent 4 }}
+    {{- include "mainnet.claim" (dict "root" . "component" "validator" "storage" .Values.validators.storage) | nindent 4 }}
 ---
 # As many may be gone as the chain can do without: none of 1 or 3, whose nodes are drained with --disable-eviction, and nothing is placed meanwhile.
 apiVersion: policy/v1
