@@ -27,6 +27,12 @@ export function selecting({ matchLabels = {}, matchExpressions = [] }: LabelSele
   return (labels) => wanted.every(([key, value]) => Object.hasOwn(labels, key) && labels[key] === value) && matchExpressions.every((requirement) => holds(requirement, labels));
 }
 
+/** As `kubectl get -l` takes it; '' for one that selects everything. */
+export function selectorText({ matchLabels = {}, matchExpressions = [] }: LabelSelector = {}): string {
+  const required = matchExpressions.map(({ key, operator, values = [] }) => ({ In: `${key} in (${values.join()})`, NotIn: `${key} notin (${values.join()})`, Exists: key, DoesNotExist: `!${key}` })[operator]);
+  return [...Object.entries(matchLabels).map((label) => label.join('=')), ...required].join();
+}
+
 /** The labels that it looks at. */
 export const keysOf = ({ matchLabels = {}, matchExpressions = [] }: LabelSelector): string[] => [
   ...Object.keys(matchLabels),

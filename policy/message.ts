@@ -7,10 +7,15 @@ const MAX_CLAUSE = 300;
 /** Cut between characters, never inside one. */
 const quoted = (clause: string) => `"${clause.length > MAX_CLAUSE ? `${[...clause].slice(0, MAX_CLAUSE).join('')}…` : clause}"`;
 
-export function describeViolation({ kind, name, rule, clause, regulation, message, cure }: Violation): string {
-  const by = kind === 'Guard' ? name : `${kind} ${name}${rule ? `/${rule}` : ''}`;
+/** What is wrong, by which clause, and what would cure it. */
+export function faultAndCure({ clause, regulation, message, cure }: Violation): string {
   const source = [regulation, clause && quoted(clause)].filter(Boolean).join(': ');
-  return `${by}: ${message}${source ? ` [${source}]` : ''}${cure ? `; to cure it, ${cure}` : ''}`;
+  return `${message}${source ? ` [${source}]` : ''}${cure ? `; to cure it, ${cure}` : ''}`;
+}
+
+export function describeViolation(violation: Violation): string {
+  const { kind, name, rule } = violation;
+  return `${kind === 'Guard' ? name : `${kind} ${name}${rule ? `/${rule}` : ''}`}: ${faultAndCure(violation)}`;
 }
 
 export function refusalMessage(facts: AdmissionFacts, violations: readonly Violation[]): string {

@@ -13,6 +13,11 @@ describe('overlappingRules', () => {
       'overlaps TrafficRule stop (Red), e.g. Process of Restricted data US → US: stop (Red) decides',
     ]);
   });
+  it('says of which pods the example holds', () => {
+    const applied = aTrafficRule('open', { source: { podSelector: { matchLabels: { app: 'a' } }, namespaceSelector: { matchExpressions: [{ key: 'team', operator: 'In', values: ['x', 'y'] }] } } });
+    const other = red('stop', { source: { podSelector: { matchExpressions: [{ key: 'tls', operator: 'DoesNotExist' }] } } });
+    expect(overlappingRules(with_(other), applied)).toEqual([expect.stringContaining(' (of pods with app=a,!tls in namespaces with team in (x,y)): stop (Red) decides')]);
+  });
   it.each<[string, Parameters<typeof aTrafficRule>[1], Parameters<typeof aTrafficRule>[1]]>([
     ['of the same light', { light: 'Red' }, {}],
     ['about other classes', { source: { classifications: ['Public'] } }, { source: { classifications: ['Restricted'] } }],

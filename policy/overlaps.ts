@@ -3,6 +3,7 @@ import type { BisoPolicySpec, BisoRule, LabelSelector, TrafficRuleSpec } from '.
 import { CLASSIFICATIONS, OPERATION_TYPES, REGIONS } from '../api/labels.js';
 import { comparePrecedence } from './compiledPolicySet.js';
 import { disjointSelectors, selectsWithin } from './contradictions.js';
+import { selectorText } from './labelSelector.js';
 import { anyRegion, coversRegion } from './regions.js';
 import type { Named, PolicySet } from './types.js';
 
@@ -42,6 +43,19 @@ const FLOWS: readonly Request[] = [...REQUESTS, ...REQUESTS.flatMap((request) =>
 
 const shown = ({ classification, clearance, source, destination, operation }: Request) =>
   `${operation} of ${classification} data ${source} → ${destination}${clearance === classification ? '' : `, to an end cleared for ${clearance}`}`;
+
+type Scope = Pick<NonNullable<BisoRule['match']>, 'podSelector' | 'namespaceSelector' | 'nodeSelector' | 'regulations' | 'agreements'>;
+const MAX_SCOPE = 120;
+
+/** What an example must be besides, for all of these to match it. */
+function within(...scopes: (Scope | undefined)[]): string {
+  const selected = (kind: keyof Scope & `${string}Selector`) => scopes.map((scope) => selectorText(scope?.[kind]));
+  const named = (kind: 'regulations' | 'agreements') => scopes.map((scope) => scope?.[kind]?.[0] ?? '');
+  const parts = { 'of pods with': selected('podSelector'), 'in namespaces with': selected('namespaceSelector'), 'on nodes with': selected('nodeSelector'), under: named('regulations'), 'under agreement': named('agreements') };
+  const text = Object.entries(parts).flatMap(([words, texts]) => (texts.some(Boolean) ? `${words} ${[...new Set(texts.filter(Boolean))].join()}` : [])).join(' ');
+  return text === '' ? '' : ` (${text.length > MAX_SCOPE ? `${text.slice(0, MAX_SCOPE)}…` : text})`;
+}
+
 const limited = (warnings: string[]) =>
   warnings.length > MAX_WARNINGS ? [...warnings.slice(0, MAX_WARNINGS), `and ${warnings.length - MAX_WARNINGS} more overlaps`] : warnings;
 
@@ -108,7 +122,7 @@ export function overlappingRules({ rules }: PolicySet, applied: Named<TrafficRul
         if (!common || isFallback(first.spec, second.spec)) return [];
         const lost = dropped(first.spec, second.spec);
         const without = lost.length > 0 ? ` by its name, without ${lost.join(', ')} of ${second.name}; give one of them a higher priority, and all obligations that are to hold` : '';
-        return [`overlaps TrafficRule ${other.name} (${other.spec.light}), e.g. ${shown(common)}: ${first.name} (${first.spec.light}) decides${without}`];
+        return [`overlaps TrafficRule ${other.name} (${other.spec.light}), e.g. ${shown(common)}${within(applied.spec.source, other.spec.source)}: ${first.name} (${first.spec.light}) decides${without}`];
       }),
   );
 }
@@ -180,7 +194,7 @@ export function contradictingPolicies({ policies }: PolicySet, applied: Named<Bi
             const common = REQUESTS.find((request) => policySpeaksOf(applied, mine, request) && policySpeaksOf(other, theirs, request));
             return common
               ? [
-                  `rule ${mine.name} demands ${here.join(', ')} and BisoPolicy ${other.name}/${theirs.name} demands ${there.join(', ')}: e.g. ${shown(common)} is refused`,
+                  `rule ${mine.name} demands ${here.join(', ')} and BisoPolicy ${other.name}/${theirs.name} demands ${there.join(', ')}: e.g. ${shown(common)}${within(mine.match, theirs.match)} is refused`,
                 ]
               : [];
           }),
@@ -195,7 +209,7 @@ function refusedFlows(policy: Named<BisoPolicySpec>, { spec }: Named<TrafficRule
   return demanding(policy).flatMap((rule) => {
     if ((['podSelector', 'namespaceSelector'] as const).some((kind) => disjointSelectors(rule.match?.[kind], spec.source[kind]))) return [];
     const flow = REQUESTS.find((request) => !coversRegion(rule.requirement.regions, request.destination) && policySpeaksOf(policy, rule, request) && ruleSpeaksOf(spec, request));
-    return flow ? [{ rule: rule.name, flow: shown(flow) }] : [];
+    return flow ? [{ rule: rule.name, flow: `${shown(flow)}${within(rule.match, spec.source)}` }] : [];
   });
 }
 

@@ -4,12 +4,15 @@ import { isHex, isWellFormed } from '../crypto/encoding.js';
 export class ShapeError extends Error {
   override readonly name = 'ShapeError';
   readonly code = 'Malformed';
+  /** The message for what holds secrets: it quotes nothing. */
+  readonly discreet: string;
   constructor(
     readonly path: string,
     readonly expected: string,
     value: unknown,
   ) {
     super(`${path} is ${describe(value)}, expected ${expected}`);
+    this.discreet = `${path} is ${typeof value === 'string' ? `a string of ${value.length} characters` : describe(value)}, expected ${expected}`;
   }
 }
 

@@ -62,9 +62,9 @@ function load<T>(file: string, shape: Shape<T>): T {
   try {
     return shape(JSON.parse(readTextFile(file)), 'key');
   } catch (cause) {
-    // What JSON.parse says quotes the file, and so the key.
-    const why = cause instanceof FileFault || cause instanceof ShapeError ? cause.message : 'it is not JSON';
-    throw bad(file, `cannot be used: ${why}; name the file that was made with the key, or restore it from a backup`, cause);
+    // The cause quotes the file, and so the key.
+    const why = cause instanceof FileFault ? cause.message : cause instanceof ShapeError ? cause.discreet : 'it is not JSON';
+    throw bad(file, `cannot be used: ${why}; name the file that was made with the key, or restore it from a backup`);
   }
 }
 

@@ -67,8 +67,8 @@ function load<T>(file: string, as: Shape<T>): T {
   } catch (cause) {
     if (cause instanceof NodeError) throw cause;
     if (cause instanceof FileFault) throw new NodeError('BadKeyFile', `key file ${file} cannot be read: ${cause.message}`, { cause });
-    // What JSON.parse says quotes the file, and so the key.
-    throw new NodeError('BadKeyFile', `key file ${file} is malformed: ${cause instanceof ShapeError ? cause.message : 'it is not JSON'}`, { cause });
+    // The cause quotes the file, and so the key.
+    throw new NodeError('BadKeyFile', `key file ${file} is malformed: ${cause instanceof ShapeError ? cause.discreet : 'it is not JSON'}`);
   }
 }
 

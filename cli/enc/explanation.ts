@@ -150,7 +150,7 @@ function laterRows({ enforcement, laterRefusal: later }: Explanation): [string, 
 function factRows({ placement, waiting, verdict, certificate }: Explanation): [string, string][] {
   const rows: [string, string][] = [];
   if (verdict) rows.push(['verdict', `${verdict.decision}, ${verdict.light} (${verdict.operation}, block ${verdict.height}, policies of block ${verdict.policyHeight})`]);
-  for (const violation of verdict?.violations ?? []) rows.push(['violation', describeViolation(violation)]);
+  for (const violation of verdict?.violations ?? []) rows.push([violation.action === 'audit' ? 'audit' : 'violation', describeViolation(violation)]);
   for (const { type, rule, parameters } of verdict?.obligations ?? []) rows.push(['obligation', `${type} ${parametersText(parameters)} (${rule})`]);
   rows.push(...exceptionRows(verdict));
   if (placement) rows.push(['placement', `${placement.message}; block ${placement.height}, policies of block ${placement.policyHeight}`]);

@@ -181,6 +181,16 @@ spec:
     expect(await test(free, '--policies', sovereignty)).toMatchObject({ exitCode: 2, printed: expect.stringMatching(/^skip .*warning: refused unless/ms) as string });
   });
 
+  it.each([
+    ['the labels of a namespace', '!("team" in namespaceObject.labels)', 'add its Namespace to the files', '{ apiVersion: v1, kind: Namespace, metadata: { name: default, labels: { enc.metanode.io/enforced: "true" } } }'],
+    ['nodes', 'node.name == "eu-1"', 'add Nodes to the files', '{ apiVersion: v1, kind: Node, metadata: { name: eu-1, labels: { topology.kubernetes.io/region: EU } } }'],
+  ])('warns where a rule asks for %s, and the files do not say', async (_what, expression, cure, missing) => {
+    const asking = policy(expression);
+    expect((await test(inside, '--policies', asking)).printed).toContain(cure);
+    expect((await test(inside, '--policies', asking, '-o', 'junit')).printed).toMatch(new RegExp(`failures="0".*<system-out>.*${cure}</system-out>`, 's'));
+    expect(await test(inside, file('missing.yaml', missing), '--policies', asking)).toMatchObject({ exitCode: 0, printed: expect.not.stringContaining('warning') as string });
+  });
+
   it('asks as the controller that makes the pods, and warns where it does not know who asks', async () => {
     const byReplicaSet = policy('request.user == "system:serviceaccount:kube-system:replicaset-controller"');
     const made = (kind: string) => test(file('user.yaml', template(kind, `{ template: ${podTemplate.replace('region: US', 'region: EU')} }`)), '--policies', byReplicaSet);

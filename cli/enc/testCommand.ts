@@ -47,9 +47,10 @@ export function addTestCommand(program: Command, print: Print): void {
     const { namespace, labels } = chain ? await surroundingsOf(manifests, flags) : without(flags);
     const namespaces = relabelled(chain?.set, labels, namespacesOf(manifests));
     const judged = judgeAll(manifests, set, flags, { namespace, labels: namespaces.labels }, chain?.nodes);
-    if (judged.length > 0) print(report(judged, flags.output));
+    const changes = [...refused, ...namespaces.refused];
+    if (hasReport(judged, flags.output, changes)) print(report(judged, flags.output, changes));
     const asked = judged.filter(({ skipped }) => !skipped).length;
-    const against = [...refusedOf(judged, asked), ...refused, ...namespaces.refused];
+    const against = [...refusedOf(judged, asked), ...changes];
     if (asked === 0 && against.length === 0) throw new CliError(`${files.map(inputName).join(', ')}: no pod, nothing with a pod template and no Workload of an enforced namespace is in there`);
     if (flags.output === 'table') for (const line of remarks) print(line);
     if (against.length > 0) throw new CliError(against.join('; '), 1);
@@ -65,6 +66,8 @@ function taken(before: PolicySet | undefined, wanted: PolicySet, time: number): 
 
 /** The files are applied now, also where a later time is asked about. */
 const appliedAt = ({ at = Infinity }: Flags) => Math.min(at, Date.now());
+
+const hasReport = (judged: readonly Judged[], output: Format, changes: readonly string[]) => judged.length > 0 || (output === 'junit' && changes.length > 0);
 
 function refusedOf(judged: readonly Judged[], asked: number): string[] {
   const refused = judged.filter(({ verdict }) => verdict.decision === 'refuse').length;

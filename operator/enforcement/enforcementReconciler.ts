@@ -5,6 +5,7 @@ import type { ReceiptReference } from '../../api/index.js';
 import type { ChainClient, FinalisedResult } from '../../chain/client/types.js';
 import { compilePolicySet } from '../../policy/compiledPolicySet.js';
 import { enforcingCluster } from '../../policy/enforcingCluster.js';
+import { faultAndCure } from '../../policy/message.js';
 import { attestationDemand } from '../../policy/placement/attested.js';
 import type { AdmissionFacts, PolicySet } from '../../policy/types.js';
 import { guard } from '../../policy/violation.js';
@@ -205,7 +206,8 @@ export class EnforcementReconciler implements Reconciler {
   async #tell(pod: Pod, judgement: Judgement, { action, what, receipt }: { action: string; what: string; receipt: ReceiptReference | undefined }): Promise<void> {
     this.sources.metrics.enforcements.inc({ action });
     this.#show(pod, { judgement, action: { did: action, ...(receipt ? { receipt } : {}) } });
-    const note = `${what}: ${judgement.because?.message ?? 'it may run again'}${receipt ? ` (receipt ${receipt.id})` : ''}`;
+    const { because } = judgement;
+    const note = `${what}: ${because?.message ?? 'it may run again'}${receipt ? ` (receipt ${receipt.id})` : ''}${because?.cure ? `; to cure it, ${because.cure}` : ''}`;
     await this.sources.events.record(pod, { type: action === did.restore ? 'Normal' : 'Warning', reason: action, note, action: 'Enforce' });
   }
 
@@ -291,7 +293,7 @@ export class EnforcementReconciler implements Reconciler {
 const asksForNode = (set: PolicySet, facts: AdmissionFacts): boolean => compilePolicySet(set).asksForNode(facts.data!) || attestationDemand(set, facts) !== undefined;
 
 function aboutPod({ metadata: { namespace, name, uid } }: Pod, { because }: Judgement): Pick<Doable, 'object' | 'reason'> {
-  const reason = because ? `${[because.kind, because.name, because.rule].filter(Boolean).join('/')}: ${because.message}` : 'policy allows it again';
+  const reason = because ? `${[because.kind, because.name, because.rule].filter(Boolean).join('/')}: ${faultAndCure(because)}` : 'policy allows it again';
   return { object: { kind: 'Pod', namespace, name, uid }, reason };
 }
 

@@ -30,6 +30,13 @@ describe('a rule', () => {
   it('that does not hold for one of them does not pass', () =>
     expect(reportOn(['EU', 'US']).results).toEqual([['fail', expect.stringContaining('outside EU')]]));
 
+  it('that only audits is not said to have done what another called for', () => {
+    const audits = { ...euOnly, name: 'audits', spec: { ...euOnly.spec, violationAction: 'audit' as const } };
+    const judgement = judge(aPolicySet({ policies: [euOnly, audits] }), { facts: someFacts(), region: 'US', time: NOON });
+    const { results } = policyReport(subject, [{ pod: 'shop-0', judgement, action: { did: 'MigrationStarted' } }]);
+    expect([euOnly.name, 'audits'].map((name) => results.find(({ policy }) => policy === name)?.properties?.action)).toEqual(['MigrationStarted', undefined]);
+  });
+
   it('that an exception keeps from being asked was skipped, and does not hold', () =>
     expect(reportOn(['EU'], { exceptions: [anException('legacy')] })).toMatchObject({
       results: [['skip', expect.stringMatching(/^excepted by PolicyException legacy, approved by dpo, until 2026-/)]],

@@ -1,7 +1,7 @@
-// One PolicyReport (wgpolicyk8s.io/v1alpha2) for each Workload, or for a pod without one: what policy says of what runs, counted. Pure.
+// One PolicyReport (wgpolicyk8s.io/v1alpha2) for each Workload, or for a controller or pod without one: what policy says of what runs, counted. Pure.
 import type { KubeObject } from '../../kube/kubeObject.js';
 import type { ReceiptReference } from '../../api/index.js';
-import { MANAGED } from './networkPolicies.js';
+import { LIGHTS_ANNOTATION, MANAGED } from './networkPolicies.js';
 import type { Judgement } from './judge.js';
 
 type Result = 'pass' | 'fail' | 'warn' | 'error' | 'skip';
@@ -37,7 +37,8 @@ function reportName({ kind, name, uid }: Subject): string {
   return whole.length <= MAX_NAME ? whole : `enc-${kind}-${uid}`.toLowerCase();
 }
 
-function failures({ pod, judgement: { verdict, remedy }, action }: Judged): PolicyReport['results'] {
+function failures({ pod, judgement: { verdict, remedy, because }, action }: Judged): PolicyReport['results'] {
+  const done = { remedy, ...(action ? { action: action.did, ...(action.receipt ? { receipt: action.receipt.id } : {}) } : {}) };
   return verdict.violations.map(({ kind, name, rule, message, cure, regulation, action: called }) => ({
     policy: name,
     rule,
@@ -45,12 +46,7 @@ function failures({ pod, judgement: { verdict, remedy }, action }: Judged): Poli
     source: SOURCE,
     message: `${message}; to cure it, ${cure}`,
     ...(regulation === '' ? {} : { category: regulation }),
-    properties: {
-      kind,
-      pod,
-      remedy,
-      ...(action ? { action: action.did, ...(action.receipt ? { receipt: action.receipt.id } : {}) } : {}),
-    },
+    properties: { kind, pod, ...(called === 'audit' && because?.name !== name ? { remedy: 'report' } : done) },
   }));
 }
 
@@ -73,7 +69,7 @@ function warnings({ pod, judgement }: Judged): PolicyReport['results'] {
     rule: type,
     result: 'warn' as const,
     source: SOURCE,
-    message: `Yellow: the flow goes on under obligation ${type}`,
+    message: `Yellow: the flow is allowed under obligation ${type}, and closed if that is not kept or nothing enforces it; the annotation ${LIGHTS_ANNOTATION} of the namespace's NetworkPolicies says which flows are open`,
     properties: { kind: 'TrafficRule', pod },
   }));
 }

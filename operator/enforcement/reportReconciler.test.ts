@@ -63,6 +63,25 @@ it.each([
   expect(patched).toEqual(there);
 });
 
+it('has one for all pods of a ReplicaSet, also for one that is being moved, and empties it when they are gone', async () => {
+  const running = new RunningPods();
+  const owner = { apiVersion: 'apps/v1', kind: 'ReplicaSet', name: 'web-5d', uid: 'r1' };
+  for (const [name, controller] of [['web-5d-a', true], ['web-5d-b', undefined]] as const) {
+    running.put({ metadata: { uid: name, name, namespace: 'payments', ownerReferences: [{ ...owner, controller }] }, spec: { nodeName: 'us-1' } } as unknown as Pod);
+    running.setJudged(name, { pod: name, judgement: judge(aPolicySet({ policies: [euOnly] }), { facts: someFacts(), region: 'US', time: NOON }) });
+  }
+  const written: [string, PolicyReport][] = [];
+  const reconciler = new ReportReconciler({ patch: async (_path: string, type: string, report: PolicyReport) => written.push([type, report]) } as unknown as KubeApi, running, {} as Informer<Workload>);
+  await reconciler.reconcile('payments/ReplicaSet/web-5d');
+  for (const name of ['web-5d-a', 'web-5d-b']) running.remove(name);
+  await reconciler.reconcile('payments/ReplicaSet/web-5d');
+  expect(written).toMatchObject([
+    [expect.stringContaining('apply'), { metadata: { name: 'enc-replicaset-web-5d', ownerReferences: [owner] }, scope: owner }],
+    [expect.stringContaining('merge'), { results: [], summary: { fail: 0 } }],
+  ]);
+  expect(new Set(written[0]![1].results.map(({ properties }) => properties?.pod))).toEqual(new Set(['web-5d-a', 'web-5d-b']));
+});
+
 it('lists once which reports there are when it takes over, and asks for no other', async () => {
   const running = new RunningPods();
   const names = ['api', 'web', 'db'];

@@ -1,4 +1,4 @@
-// Writes the PolicyReport of one Workload (or pod without one) when what policy says of it has changed, and only then. Keys are subjects.
+// Writes the PolicyReport of one Workload, or of a controller or pod without one, when what policy says of it has changed, and only then. Keys are subjects.
 import type { Workload } from '../../api/index.js';
 import { API_VERSION } from '../../api/labels.js';
 import { hashOfJson } from '../../chain/client/hashOfJson.js';
@@ -12,16 +12,18 @@ import { serverSideApply } from '../../kube/serverSideApply.js';
 import { MANAGED_SELECTOR } from './networkPolicies.js';
 import { policyReport, type Judged, type PolicyReport, type Subject } from './policyReport.js';
 import type { RunningPods } from './runningPods.js';
+import { subjectOf } from './subjectKey.js';
 
-const NO_REPORT = 'a pod by itself of which there is nothing to report gets no report';
+const NO_REPORT = 'what is no Workload gets no report while there is nothing to report';
 const hasNothingToReport = ({ action, judgement: { verdict } }: Judged): boolean => action === undefined && verdict.violations.length === 0 && verdict.obligations.length === 0;
+const madeAt = ({ metadata: { creationTimestamp = '' } }: Pod): number => Date.parse(creationTimestamp);
 
 export class ReportReconciler implements Reconciler {
   readonly name = 'PolicyReport';
   /** Whole seconds, as objects' times are. */
   readonly #began = Math.floor(Date.now() / 1_000) * 1_000;
-  readonly #written = new Map<string, string>();
-  /** Pods by themselves of which there is nothing to report, and no report. */
+  readonly #written = new Map<string, { hash: string; subject: Subject }>();
+  /** Those but Workloads of which there is nothing to report, and no report. */
   readonly #without = new Set<string>();
   #listed: Promise<Set<string> | undefined> | undefined;
 
@@ -36,26 +38,27 @@ export class ReportReconciler implements Reconciler {
     const pods = this.running.ofSubject(key);
     const subject = this.#subject({ namespace, kind, name }, pods);
     const judged = pods.flatMap(({ metadata: { uid } }) => this.running.judged(uid) ?? []).toSorted((a, b) => (a.pod < b.pod ? -1 : 1));
-    if (!subject || judged.length === 0) return this.#ended(key, subject, pods.length);
-    const isClean = kind === 'Pod' && !this.#written.has(key) && judged.every(hasNothingToReport);
-    if (isClean && (this.#without.has(key) || pods.every((pod) => this.#isNew(pod)))) return { quiet: NO_REPORT };
+    if (!subject || judged.length === 0) return this.#ended(key, pods.length);
+    const isClean = kind !== 'Workload' && !this.#written.has(key) && judged.every(hasNothingToReport);
+    if (isClean && this.#hasNone(key, subject, pods)) return { quiet: NO_REPORT };
     const report = policyReport(subject, judged);
     const hash = hashOfJson(report);
-    if (this.#written.get(key) === hash) return { quiet: 'the report says so already' };
+    if (this.#written.get(key)?.hash === hash) return { quiet: 'the report says so already' };
     if (await this.#write(report, isClean)) {
-      this.#written.set(key, hash);
+      this.#written.set(key, { hash, subject });
       return { quiet: 'the report was written' };
     }
     if (isClean) this.#without.add(key);
     return { quiet: isClean ? NO_REPORT : 'PolicyReports are not defined here: apply config/crds' };
   }
 
-  async #ended(key: string, subject: Subject | undefined, pods: number): Promise<PassResult> {
+  async #ended(key: string, pods: number): Promise<PassResult> {
     this.#without.delete(key);
     // Its report outlasts what is known of it here, and may not have been there at the listing.
-    if (pods > 0 && this.#written.has(key)) this.#listed = undefined;
-    const stays = this.#written.delete(key) && pods === 0 && this.#isKept(key);
-    if (subject && stays) await serverSideApply(this.api, RESOURCES.PolicyReport, policyReport(subject, []));
+    const subject = this.#written.get(key)?.subject;
+    if (subject && pods > 0) this.#listed = undefined;
+    if (subject && pods === 0 && this.#mayBeKept(subject)) await this.#put(policyReport(subject, []), true);
+    this.#written.delete(key);
     return { quiet: 'nothing of it runs, and its report says nothing or goes with its object' };
   }
 
@@ -63,8 +66,13 @@ export class ReportReconciler implements Reconciler {
   async #write(report: PolicyReport, isClean: boolean): Promise<boolean> {
     const { name, namespace } = report.metadata;
     if (isClean && (await this.#leftByOthers())?.has(`${namespace}/${name}`) === false) return false;
+    return this.#put(report, isClean);
+  }
+
+  async #put(report: PolicyReport, onlyIfThere: boolean): Promise<boolean> {
+    const { name, namespace } = report.metadata;
     try {
-      await (isClean ? this.api.patch(RESOURCES.PolicyReport.path(name, namespace), 'application/merge-patch+json', report) : serverSideApply(this.api, RESOURCES.PolicyReport, report));
+      await (onlyIfThere ? this.api.patch(RESOURCES.PolicyReport.path(name, namespace), 'application/merge-patch+json', report) : serverSideApply(this.api, RESOURCES.PolicyReport, report));
       return true;
     } catch (error) {
       if (isKubeError(error, 'NotFound')) return false;
@@ -86,19 +94,22 @@ export class ReportReconciler implements Reconciler {
     return Promise.resolve();
   }
 
-  /** Begun before this operator, it may have a report that says otherwise. */
-  #isNew({ metadata: { creationTimestamp = '' } }: Pod): boolean {
-    return Date.parse(creationTimestamp) >= this.#began;
+  /** What was begun before this operator may have a report that says otherwise, as may any controller. */
+  #hasNone(key: string, { kind }: Subject, pods: readonly Pod[]): boolean {
+    return this.#without.has(key) || (kind === 'Pod' && pods.every((pod) => madeAt(pod) >= this.#began));
   }
 
-  /** A Workload without pods, as one that was scaled to none. */
-  #isKept(key: string): boolean {
-    const workload = this.workloads.get(key.replace('/Workload/', '/'));
+  /** Without pods, as one that was scaled to none. */
+  #mayBeKept({ kind, namespace, name }: Subject): boolean {
+    if (kind !== 'Workload') return kind !== 'Pod';
+    const workload = this.workloads.get(`${namespace}/${name}`);
     return workload !== undefined && workload.metadata.deletionTimestamp === undefined;
   }
 
   #subject({ namespace, kind, name }: { namespace: string; kind: string; name: string }, pods: readonly Pod[]): Subject | undefined {
-    const uid = kind === 'Workload' ? this.workloads.get(`${namespace}/${name}`)?.metadata.uid : pods[0]?.metadata.uid;
-    return uid === undefined ? undefined : { apiVersion: kind === 'Workload' ? API_VERSION : 'v1', kind, namespace, name, uid };
+    // The newest: pods of a former one of this name may still be there.
+    if (kind !== 'Workload') return pods.length === 0 ? undefined : subjectOf(pods.reduce((a, b) => (madeAt(b) > madeAt(a) ? b : a)));
+    const uid = this.workloads.get(`${namespace}/${name}`)?.metadata.uid;
+    return uid === undefined ? undefined : { apiVersion: API_VERSION, kind, namespace, name, uid };
   }
 }

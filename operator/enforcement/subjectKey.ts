@@ -1,10 +1,20 @@
-// What a pod's PolicyReport is about: the Workload that it belongs to, or itself.
+// What a pod's PolicyReport is about: the Workload that it belongs to, else the controller that made it, else itself.
 import { workloadKeyOf } from '../informers.js';
 import type { Pod } from '../../kube/kubeObject.js';
+import type { Subject } from './policyReport.js';
 
-/** namespace/Workload/name or namespace/Pod/name. */
+const CONTROLLERS = ['apps/v1/ReplicaSet', 'apps/v1/StatefulSet', 'apps/v1/DaemonSet', 'batch/v1/Job'];
+
+/** Of a pod without a Workload. One that is being moved names its ReplicaSet still, but not as its controller. */
+export function subjectOf({ metadata: { namespace, ownerReferences, ...own } }: Pod): Subject {
+  const { apiVersion, kind, name, uid } = ownerReferences?.find((owner) => CONTROLLERS.includes(`${owner.apiVersion}/${owner.kind}`)) ?? { ...own, apiVersion: 'v1', kind: 'Pod' };
+  return { apiVersion, kind, namespace, name, uid };
+}
+
+/** namespace/kind/name. */
 export function subjectKeyOf(pod: Pod): string {
   const workload = workloadKeyOf(pod);
-  const { namespace, name } = pod.metadata;
-  return workload === undefined ? `${namespace}/Pod/${name}` : workload.replace('/', '/Workload/');
+  if (workload !== undefined) return workload.replace('/', '/Workload/');
+  const { namespace, kind, name } = subjectOf(pod);
+  return `${namespace}/${kind}/${name}`;
 }

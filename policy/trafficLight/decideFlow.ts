@@ -5,7 +5,7 @@ import type { CompiledTrafficRule } from '../compiledPolicySet.js';
 import { selects } from '../labelSelector.js';
 import type { Question } from '../question.js';
 import { expandRegion } from '../regions.js';
-import { FLOW_OPERATION, protocolOf, type Classification, type FlowDecision, type Light, type Violation } from '../types.js';
+import { FLOW_OPERATION, protocolOf, type Classification, type FlowDecision, type Light, type LiveFacts, type Obligation, type Violation } from '../types.js';
 import { violationOf } from '../violation.js';
 import { conditionsHold, type Matching } from './flowConditions.js';
 
@@ -78,16 +78,28 @@ function unkept({ policies, facts, isSent }: Question, { source, destination }: 
   return runsAbroad && obligations.some(({ type }) => type === 'second-approval') ? `asks for a second approval, which nobody gives for a pod to run in ${destination}` : undefined;
 }
 
+/** What was not measured breaks none: whoever asks has yet to begin, and is told what to keep. */
+function brokenBy(live: LiveFacts, { type, parameters }: Obligation): string | undefined {
+  if (type === 'encrypt') return live.encrypted === false ? 'permits it only if it is encrypted' : undefined;
+  const above = type === 'rate-limit' && (['requestsPerSecond', 'bytesPerSecond'] as const).find((rate) => (live[rate] ?? 0) > Number(parameters[rate] ?? Infinity));
+  return above ? `permits ${parameters[above]} ${above}, and it has ${live[above]}` : undefined;
+}
+
+/** Of a flow that is no pod's; since protocol version 2. */
+const measuredAgainst = ({ policies, facts, ends }: Question, obligations: readonly Obligation[]): string | undefined =>
+  facts.operation === FLOW_OPERATION && protocolOf(policies.set) >= 2 ? obligations.flatMap((obligation) => brokenBy(ends.live, obligation) ?? [])[0] : undefined;
+
 function decidedBy({ rule: { name, spec } }: CompiledTrafficRule, question: Question, pair: Pair, error: string | undefined): FlowFinding {
   const [{ data }, { source, destination }] = [question, pair];
   const failed = error !== undefined;
   const obligations = obligationsOf(name, spec);
-  const closed = failed ? `cannot be evaluated: ${error}` : unkept(question, pair, obligations);
+  const ended = failed ? `cannot be evaluated: ${error}` : unkept(question, pair, obligations);
+  const closed = ended ?? measuredAgainst(question, obligations);
   const [light, reason] = closed === undefined ? [spec.light, `rule ${name}`] : ['Red' as const, `rule ${name} ${closed}`];
   const flow: FlowDecision = { sourceRegion: source, destinationRegion: destination, light, rule: name, reason, obligations: closed === undefined ? obligations : [] };
   if (light !== 'Red') return { flow, outcome: 'pass', violation: null };
   const message = `the flow ${source} → ${destination} of ${data.classification} data is Red: ${reason}`;
-  const violation = violationOf({ kind: 'TrafficRule', name, rule: '', message, action: 'reject_workload' }, spec.clause, 'keep the data out of that region');
+  const violation = violationOf({ kind: 'TrafficRule', name, rule: '', message, action: 'reject_workload' }, spec.clause, closed === ended ? 'keep the data out of that region' : 'keep to that, and ask again');
   return { flow, outcome: failed ? 'error' : 'violation', violation };
 }
 

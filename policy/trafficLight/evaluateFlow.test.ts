@@ -23,6 +23,7 @@ function aFlow({ data, source, destination, live }: Given = {}): FlowRequest {
 const toUs = (more: Parameters<typeof aTrafficRule>[1] = {}) => aTrafficRule('to-us', { destination: { regions: ['US'] }, ...more });
 const TRUSTED = 'pod.images.all(i, i.startsWith("registry.bank/"))';
 const until = (time: number) => toUs({ light: 'Yellow', obligations: [{ type: 'expire', parameters: { at: new Date(time).toISOString() } }] });
+const obliging = toUs({ light: 'Yellow', obligations: [{ type: 'encrypt', parameters: {} }, { type: 'rate-limit', parameters: { requestsPerSecond: '10' } }] });
 const notShop = { matchExpressions: [{ key: 'app', operator: 'NotIn' as const, values: ['shop'] }] };
 const forbidding = (operation: 'Process' | 'Transfer') => aPolicy('never', { rules: [aRule({ match: { operationTypes: [operation] }, requirement: { expression: 'false' } })] });
 
@@ -62,6 +63,11 @@ describe('evaluateFlow', () => {
     ['a rule whose end is to come', { protocol: 2, rules: [until(NOON + 1_000)] }, {}, 'Yellow', /under expire/],
     ['a rule whose end has come', { protocol: 2, rules: [until(NOON), aTrafficRule('all', { priority: 0 })] }, {}, 'Red', /rule to-us permitted it until 2026-06-01T12:00/],
     ['that rule under version 1, too', { protocol: 1, rules: [until(NOON)] }, {}, 'Yellow', /under expire/],
+    ['obligations that are kept', { protocol: 2, rules: [obliging] }, { live: { encrypted: true, requestsPerSecond: 10, bytesPerSecond: 10 ** 9 } }, 'Yellow', /under encrypt/],
+    ['obligations of which nothing was measured', { protocol: 2, rules: [obliging] }, {}, 'Yellow', /under encrypt/],
+    ['a flow that is not encrypted, as it must be', { protocol: 2, rules: [obliging] }, { live: { encrypted: false } }, 'Red', /to-us permits it only if it is encrypted.*keep to that/],
+    ['a flow that is faster than it may be', { protocol: 2, rules: [obliging] }, { live: { requestsPerSecond: 11 } }, 'Red', /to-us permits 10 requestsPerSecond, and it has 11/],
+    ['both under version 1', { protocol: 1, rules: [obliging] }, { live: { encrypted: false, requestsPerSecond: 11 } }, 'Yellow', /under encrypt/],
     ['a policy on regions', { policies: [euOnly], rules: [toUs()] }, {}, 'Red', /geographic-data-sovereignty/],
     ['a policy that asks what only a pod has', { policies: [aPolicy('limits', { rules: [aRule({ requirement: { expression: 'pod.serviceAccount != ""' } })] })], rules: [toUs()] }, {}, 'Green', /allowed/],
     ['a policy on encryption, and it is encrypted', { policies: [aPolicy('enc', { rules: [aRule({ requirement: { expression: '"enc.metanode.io/encryption-in-transit" in pod.labels' } })] })], rules: [toUs()] }, { live: { encrypted: true } }, 'Green', /allowed/],

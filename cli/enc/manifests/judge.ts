@@ -1,5 +1,6 @@
 // The verdict on a manifest: on its pod, and on each node that it could run on where nodes are given.
 import { REGIONS } from '../../../api/labels.js';
+import { compilePolicySet } from '../../../policy/compiledPolicySet.js';
 import { evaluate, pinnedTo } from '../../../policy/evaluate.js';
 import type { NodeFacts, PolicySet, Verdict } from '../../../policy/types.js';
 import type { Asked } from './questionsOf.js';
@@ -29,7 +30,9 @@ function placedNowhere(set: PolicySet, { facts }: Asked): string[] {
 
 /** Only a warning, for a node that suits it may yet be committed. */
 function onNoNode(set: PolicySet, asked: Asked, committed: readonly NodeFacts[]): string[] {
-  if (!asked.facts.pod || committed.length === 0) return [];
+  const { pod, data } = asked.facts;
+  if (!pod) return [];
+  if (committed.length === 0) return data && compilePolicySet(set).asksForNode(data) ? ['rules about nodes were not asked, for no node is known: add Nodes to the files'] : [];
   const verdict = onNodes(set, asked, committed);
   if (verdict?.decision === 'allow') return [];
   return [`it would be let in, and then wait, for no committed node is ${verdict ? `allowed: ${verdict.message}` : 'in a region that it is pinned to'}`];

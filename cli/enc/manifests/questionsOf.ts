@@ -2,6 +2,7 @@
 import type { Workload, WorkloadSpec } from '../../../api/index.js';
 import { COMMITTED_LABELS, EXEMPT_NAMESPACES, GROUP, LABELS, NAME_LABEL, SCHEDULER_NAME } from '../../../api/labels.js';
 import { enforcingCluster } from '../../../policy/enforcingCluster.js';
+import { keysOf } from '../../../policy/labelSelector.js';
 import { asCreated } from '../../../policy/pod/asCreated.js';
 import { dataFactsFrom } from '../../../policy/pod/dataFacts.js';
 import { hostAccessGuards } from '../../../policy/pod/hostAccess.js';
@@ -118,6 +119,13 @@ function isRead({ policies, rules }: PolicySet, variable: string): boolean {
 const unknownPriority = (set: PolicySet, { spec }: PodLike): string[] =>
   isRead(set, 'pod.priority') ? [`PriorityClass ${String(spec?.priorityClassName)} is not among the files, so its priority counts as 0`] : [];
 
+/** Its name is known in any case. */
+function unknownNamespace(set: PolicySet, name: string): string[] {
+  const selectors = [...set.policies.flatMap(({ spec }) => spec.rules.map(({ match }) => match?.namespaceSelector)), ...set.rules.map(({ spec }) => spec.source.namespaceSelector)];
+  const matters = isRead(set, 'namespaceObject.labels') || selectors.flatMap((selector = {}) => keysOf(selector)).some((key) => key !== NAME_LABEL && key !== LABELS.enforced);
+  return matters ? [`a policy asks for the labels of namespace ${name}, which are not known, so it counts as having none: add its Namespace to the files`] : [];
+}
+
 /** Who creates its pods; '' where that is not known. */
 function userOf(manifest: Manifest): string {
   const maker = isWorkload(manifest) ? MAKERS[withDefaults('Workload', manifest.spec as never).kind] : isTemplated(manifest) ? MAKERS[manifest.kind] : undefined;
@@ -154,7 +162,7 @@ function questionOf(manifest: Manifest, given: PodLike, { set, namespace: fallba
   const enforcing = set.clusters.length > 0 && known ? cluster : undefined;
   const marks = [...operatorsMarks({ user: 'you', object: given, oldObject: null }, { operatorUser: 'the operator' }), ...(enforcing ? foreignCluster(given, enforcing) : [])];
   const facts = { ...asked, ...recordable({ data, pod: read.pod, guards: [...guardsOf(manifest, set, now, enforcing), ...creationGuards(pod), ...marks, ...guards, ...read.guards] }) };
-  return { file, object, facts, warnings: [...(priority === undefined ? unknownPriority(set, given) : []), ...unknownUser(set, manifest)] };
+  return { file, object, facts, warnings: [...(priority === undefined ? unknownPriority(set, given) : []), ...(known ? [] : unknownNamespace(set, namespace)), ...unknownUser(set, manifest)] };
 }
 
 /** Objects that make no pods, and those of the control plane's namespaces that nothing refuses, are left out. */

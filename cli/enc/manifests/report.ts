@@ -36,17 +36,26 @@ function asJson(judged: readonly Judged[]): string {
 const escaped = (text: string) =>
   text.replaceAll(/[^\t\n\r\u{20}-\u{d7ff}\u{e000}-\u{fffd}\u{10000}-\u{10ffff}]/gu, ' ').replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;').replaceAll('"', '&quot;');
 
-function asJunit(judged: readonly Judged[]): string {
-  const failures = judged.filter(({ verdict }) => verdict.decision === 'refuse').length;
-  const cases = judged.map((one) => {
-    const open = `    <testcase classname="${escaped(one.file)}" name="${escaped(showObject(one.object))}"`;
-    if (one.skipped) return `${open}>\n      <skipped message="${escaped(one.skipped)}"/>\n    </testcase>`;
-    if (one.verdict.decision === 'allow') return `${open}/>`;
-    const found = refusals(one);
-    return `${open}>\n      <failure type="${escaped(found.map(named).join(', '))}" message="${escaped(one.verdict.message)}">${escaped(found.map(describeViolation).join('\n'))}</failure>\n    </testcase>`;
-  });
-  return `<?xml version="1.0" encoding="UTF-8"?>\n<testsuites tests="${judged.length}" failures="${failures}">\n  <testsuite name="kubectl enc test" tests="${judged.length}" failures="${failures}">\n${cases.join('\n')}\n  </testsuite>\n</testsuites>`;
+const testCase = (group: string, name: string, inner: readonly string[]) =>
+  `    <testcase classname="${escaped(group)}" name="${escaped(name)}"${inner.length === 0 ? '/>' : `>\n${inner.map((line) => `      ${line}\n`).join('')}    </testcase>`}`;
+
+function outcomeOf(one: Judged): string[] {
+  if (one.skipped) return [`<skipped message="${escaped(one.skipped)}"/>`];
+  if (one.verdict.decision === 'allow') return [];
+  const found = refusals(one);
+  return [`<failure type="${escaped(found.map(named).join(', '))}" message="${escaped(one.verdict.message)}">${escaped(found.map(describeViolation).join('\n'))}</failure>`];
 }
 
-const FORMAT: Readonly<Record<Format, (judged: readonly Judged[]) => string>> = { table: asTable, json: asJson, junit: asJunit };
-export const report = (judged: readonly Judged[], format: Format): string => FORMAT[format](judged);
+function asJunit(judged: readonly Judged[], refusedChanges: readonly string[]): string {
+  const warned = ({ verdict: { warnings } }: Judged) => (warnings.length === 0 ? [] : [`<system-out>${escaped(warnings.join('\n'))}</system-out>`]);
+  const cases = [
+    ...judged.map((one) => testCase(one.file, showObject(one.object), [...outcomeOf(one), ...warned(one)])),
+    ...refusedChanges.map((why, index) => testCase('changes', `refused change ${index + 1}`, [`<failure type="RefusedChange" message="${escaped(why)}"/>`])),
+  ];
+  const counts = `tests="${cases.length}" failures="${judged.filter(({ verdict }) => verdict.decision === 'refuse').length + refusedChanges.length}"`;
+  return `<?xml version="1.0" encoding="UTF-8"?>\n<testsuites ${counts}>\n  <testsuite name="kubectl enc test" ${counts}>\n${cases.join('\n')}\n  </testsuite>\n</testsuites>`;
+}
+
+/** `refusedChanges`: of policies and namespaces among the files. People read them on standard error; a CI that shows JUnit must not call the run a success. */
+export const report = (judged: readonly Judged[], format: Format, refusedChanges: readonly string[] = []): string =>
+  ({ table: asTable, json: asJson, junit: asJunit })[format](judged, refusedChanges);

@@ -1,0 +1,27 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import os from 'node:os';
+import path from 'node:path';
+import { inspect } from 'node:util';
+import { afterAll, expect, it } from 'vitest';
+import { loadKeyFile } from '../client/keyFile.js';
+import { generateValidatorKeys, loadAccountKeys, loadValidatorKeys } from './validatorKeys.js';
+
+const folder = mkdtempSync(path.join(os.tmpdir(), 'enc-keys-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+const { ed25519, bls } = generateValidatorKeys();
+const secret = ed25519.privateKey;
+const spoilt = { ...ed25519, privateKey: `${secret} ` };
+
+it.each([
+  ['a blank after the key of a validator', loadValidatorKeys, JSON.stringify({ ed25519: spoilt, bls })],
+  ['a key in place of a pair', loadValidatorKeys, JSON.stringify({ ed25519: secret, bls })],
+  ['a blank after the key of an account', loadAccountKeys, JSON.stringify(spoilt)],
+  ['that, read by a client', loadKeyFile, JSON.stringify(spoilt)],
+  ['a key without quotes', loadKeyFile, `{"privateKey": x${secret}}`],
+])('tells nothing of the private key for %s, nor do the causes', async (_what, load, text) => {
+  const file = path.join(folder, 'spoilt.key');
+  writeFileSync(file, text, { mode: 0o600 });
+  const error = await Promise.resolve(file).then<unknown>(load).catch((thrown: unknown) => thrown);
+  expect(error).toMatchObject({ code: 'BadKeyFile' });
+  expect(inspect(error)).not.toContain(secret.slice(0, 8));
+});
