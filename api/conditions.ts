@@ -3,6 +3,13 @@ import type { Condition } from './index.js';
 
 export type ConditionInput = Pick<Condition, 'type' | 'status' | 'reason' | 'message'>;
 
+/** By it, Helm 4 and Flux stop waiting for an object that will not be ready as it is (kstatus). It is there only while it is true. */
+export const STALLED = 'Stalled';
+export const stalled = (why: Pick<Condition, 'reason' | 'message'>): ConditionInput[] => [{ type: 'Ready', status: 'False', ...why }, { type: STALLED, status: 'True', ...why }];
+
+export const setConditions = (conditions: readonly Condition[], wanted: readonly ConditionInput[], generation: number | undefined, now: string): Condition[] =>
+  wanted.reduce((all, one) => setCondition(all, one, generation, now), [...conditions]);
+
 /** Returns the conditions with `wanted` among them; `now` is RFC 3339. The same array comes back when nothing changes. */
 export function setCondition(
   conditions: readonly Condition[] | undefined,

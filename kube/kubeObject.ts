@@ -20,10 +20,14 @@ export interface PodCondition {
   message?: string;
   lastTransitionTime?: string;
 }
+interface ContainerStatus {
+  name: string;
+  state?: { waiting?: { reason?: string; message?: string } };
+}
 export interface Pod extends KubeObject {
   metadata: ObjectMeta & { namespace: string; uid: string };
   spec: { nodeName?: string; schedulerName?: string; schedulingGates?: unknown[]; [field: string]: unknown };
-  status?: { phase?: string; reason?: string; message?: string; nominatedNodeName?: string; podIPs?: { ip: string }[]; conditions?: PodCondition[] };
+  status?: { phase?: string; reason?: string; message?: string; nominatedNodeName?: string; podIPs?: { ip: string }[]; conditions?: PodCondition[]; initContainerStatuses?: ContainerStatus[]; containerStatuses?: ContainerStatus[] };
 }
 export const isReady = ({ status }: Pod): boolean => status?.conditions?.some(({ type, status: is }) => type === 'Ready' && is === 'True') ?? false;
 

@@ -22,7 +22,8 @@ function stand() {
   Object.assign(object.metadata, { uid: 'u', generation: 1, finalizers: [FINALIZER] });
   const send = vi.fn(async (type: string) => ({ outcome: type === 'policy.put' ? 'refused' : 'applied', code: 'PolicySetFull', reason: 'no room', transactionId: 't', height: 1 }));
   const policies = { member: async () => ({ member: undefined, policyHeight: 7 }) } as unknown as PolicySetReader;
-  const hands = { api: { patch: async () => ({}) }, chain: { send } } as unknown as Hands;
+  const patch = async (_path: string, _type: string, { status }: Partial<BisoPolicy>) => Object.assign(object, { status: { ...object.status, ...status } });
+  const hands = { api: { patch }, chain: { send } } as unknown as Hands;
   const informer = { get: () => object } as unknown as Informer<BisoPolicy>;
   const reconciler = new ResourceReconciler(policyObjectKind<BisoPolicy>('BisoPolicy', { policies, now: () => 0, policySet: aPolicySet }), informer, { ...hands, journal: journalTelling(() => send('reconcile.report')) }, new RefusalMemory(REFUSAL_STANDS_MS), { record: async () => undefined } as unknown as EventRecorder);
   return { object, reconciler, puts: () => send.mock.calls.filter(([type]) => type === 'policy.put').length };
@@ -41,6 +42,17 @@ it('does not speak of another one of its name that was made since', async () => 
   object.metadata.uid = 'another';
   await reconciler.reconcile('p');
   expect(puts()).toBe(2);
+});
+
+it('is stalled while the API server refuses its generation, and no longer once a pass has ended', async () => {
+  const { object, reconciler } = stand();
+  const types = () => object.status?.conditions?.filter(({ status }) => status === 'True').map(({ type }) => type);
+  await reconciler.showFailure('p', { code: 'Unreachable', message: 'later' }, 1);
+  expect([object.status?.observedGeneration, types()]).toEqual([undefined, []]);
+  await reconciler.showFailure('p', { code: 'Invalid', message: 'no such field' }, 2);
+  expect([object.status?.observedGeneration, types()]).toEqual([1, ['Stalled']]);
+  await reconciler.reconcile('p');
+  expect(object.status?.conditions?.map(({ type }) => type)).not.toContain('Stalled');
 });
 
 it('a Workload without ready pods says in its status why a pass failed, and one with others where they are', async () => {

@@ -1,6 +1,6 @@
 // One pass over a custom resource: gather → decide → apply → report → status. A quiet pass says why and leaves no receipt (docs/adr/0004).
 import { boundedCache } from '../../api/boundedCache.js';
-import { setCondition, type ConditionInput } from '../../api/conditions.js';
+import { setConditions, stalled, STALLED, type ConditionInput } from '../../api/conditions.js';
 import type { Condition, ReceiptReference, Resource } from '../../api/index.js';
 import { cutText } from '../../receipts/write/buildStatement.js';
 import type { Journal, Page } from '../journal/journal.js';
@@ -55,6 +55,8 @@ interface Pass {
 }
 
 const CHAIN_IS_AWAY = ['Unreachable', 'Timeout', 'Expired', 'Unverified', 'NotStarted', 'Stopped', 'NoKey'];
+/** The API server does not take what the spec says. */
+const FAULTS_OF_SPEC = ['Invalid', 'UnknownField'];
 const CONFLICTS_SHOWN_FROM = 3;
 const REASON_BYTES = 1_024;
 const ACTION_BYTES = 512;
@@ -151,14 +153,18 @@ export class ResourceReconciler<R extends Resource, Seen> implements Reconciler 
     if (!object || (code === 'Conflict' && failures < CONFLICTS_SHOWN_FROM)) return;
     const failed: ConditionInput = { type: 'Synced', status: 'False', reason: code, message };
     const present = this.#present(object);
+    const { generation } = object.metadata;
+    // Whoever waits reads no condition of a generation that is not observed.
+    const stalls = FAULTS_OF_SPEC.includes(code) && present.observedGeneration !== generation;
     await this.#writer.write(object, {
       ...present,
+      ...(stalls ? { observedGeneration: generation } : {}),
       ...this.kind.failure?.(present as Partial<NonNullable<R['status']>>, message, object),
-      conditions: setCondition(present.conditions, failed, object.metadata.generation, new Date().toISOString()),
+      conditions: setConditions(present.conditions ?? [], [failed, ...(stalls ? stalled({ reason: code, message }) : [])], generation, new Date().toISOString()),
     });
     await this.events.record(object, { type: 'Warning', reason: code, note: message, action: 'Reconcile' });
     const memory = this.#memoryOf(object);
-    const failure = `${object.metadata.generation}/${code}`;
+    const failure = `${generation}/${code}`;
     if (memory.failure === failure || CHAIN_IS_AWAY.includes(code)) return;
     await this.#report(object, 'failed', `${code}: ${message}`, { actions: [] });
     memory.failure = failure;
@@ -206,8 +212,8 @@ export class ResourceReconciler<R extends Resource, Seen> implements Reconciler 
       ...wanted,
       { type: 'Synced', status: 'True', reason: 'Reconciled', message: 'the last pass did what it had to' },
     ];
-    const now = new Date().toISOString();
-    const conditions = inputs.reduce<Condition[]>((all, input) => setCondition(all, input, generation, now), present.conditions ?? []);
+    const kept = (present.conditions ?? []).filter(({ type }) => type !== STALLED || wanted.some((one) => one.type === type));
+    const conditions = setConditions(kept, inputs, generation, new Date().toISOString());
     const own = this.#memoryOf(object).receipt ?? present.latestReceipt;
     const other = this.kind.latestReceipt?.(seen);
     const latestReceipt = other && other.height >= (own?.height ?? 0) ? other : own;

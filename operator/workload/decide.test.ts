@@ -59,6 +59,7 @@ const pod = (conditions: { type: string; status: string; message?: string }[]): 
   spec: {},
   status: { conditions },
 });
+const waitingFor = (reason: string): Pod => ({ ...pod([]), status: { containerStatuses: [{ name: 'app', state: { waiting: { reason, message: 'says the kubelet' } } }] } });
 const ready = pod([{ type: 'Ready', status: 'True' }]);
 const done = [{ type: 'Complete', status: 'True' }];
 
@@ -234,6 +235,8 @@ describe('status', () => {
     ],
     ['beyond a quota', { child: 'ours', conditions: [{ type: 'ReplicaFailure', status: 'True', message: 'exceeded quota' }] }, { state: 'Pending', message: 'exceeded quota', ready: 'False/PodsNotCreated' }],
     ['a Job without pods', { kind: 'Job', child: 'ours' }, { state: 'Pending', message: 'its Job has no pod yet: kubectl describe job sample-workload says why', ready: 'False/NotEnoughPods' }],
+    ['a Job that runs', { kind: 'Job', child: 'ours', state: 'Running', pods: [ready] }, { state: 'Running', message: 'allowed', ready: 'False/NotComplete' }],
+    ['an image that is not there', { child: 'ours', state: 'Scheduled', pods: [waitingFor('ContainerCreating'), waitingFor('ErrImagePull')] }, { state: 'Scheduled', message: 'container app of pod p waits: ErrImagePull: says the kubelet', ready: 'False/NotEnoughPods' }],
     ['completed', { kind: 'Job', child: 'ours', state: 'Completed' }, { state: 'Completed', message: 'allowed', ready: 'True/Completed' }],
     ['failed', { kind: 'Job', child: 'ours', state: 'Failed' }, { state: 'Failed', message: 'allowed', ready: 'False/Failed' }],
     ['refused by the ledger', { onLedger: false, refused: true }, { state: 'Pending', message: 'no such EncCluster', ready: 'False/NotEnoughPods' }],
@@ -247,6 +250,8 @@ describe('status', () => {
     const { status: value, reason } = found.conditions.find(({ type }) => type === 'Ready')!;
     expect({ state: found.state, message: found.message, ready: `${value}/${reason}` }).toEqual(expected);
   });
+  it.each([['Failed', true], ['Slashed', true], ['Completed', false], ['Running', false]] as const)('of one that is %s tells who waits for it to give up: %s', (state, gives) =>
+    expect(status(seen({ kind: 'Job', child: 'ours', state })).conditions.some(({ type, status: is }) => type === 'Stalled' && is === 'True')).toBe(gives));
   it('of one that runs and is Red says why, not where', () => {
     const red = seen({ child: 'ours', state: 'Running', pods: [ready], preview: { decision: 'refuse', light: 'Red', message: 'refused' } });
     expect(status({ ...red, decisions: [{ pod: 'p', uid: 'p', node: 'eu-1', height: 3, receiptId: 'r' }] }).message).toBe('refused');

@@ -1,5 +1,5 @@
 // The status of a Workload: its state on the ledger, its light, its pods with their decisions, and one sentence why.
-import type { ConditionInput } from '../../api/conditions.js';
+import { stalled, type ConditionInput } from '../../api/conditions.js';
 import type { Workload } from '../../api/index.js';
 import { LABELS, RUNTIME_LABELS } from '../../api/labels.js';
 import { cutText } from '../../receipts/write/buildStatement.js';
@@ -26,12 +26,23 @@ function cutOff({ pods }: SeenWorkload): string | undefined {
 
 const waiting = ({ pods }: SeenWorkload) => pods.map((pod) => condition(pod, 'PodScheduled')).find((one) => one?.status === 'False')?.message;
 
+/** Every container waits for these reasons at first. */
+const STARTING = ['ContainerCreating', 'PodInitializing'];
+
+function stuckContainer({ pods }: SeenWorkload): string | undefined {
+  for (const { metadata, status: { initContainerStatuses = [], containerStatuses = [] } = {} } of pods.filter(stays)) {
+    const stuck = [...initContainerStatuses, ...containerStatuses].find(({ state }) => state?.waiting?.reason !== undefined && !STARTING.includes(state.waiting.reason));
+    const { reason, message: said } = stuck?.state?.waiting ?? {};
+    if (stuck) return `container ${stuck.name} of pod ${metadata.name} waits: ${reason}${said ? `: ${said}` : ''}`;
+  }
+  return undefined;
+}
+
 const idleJob = ({ object: { spec, metadata }, child, pods, record }: SeenWorkload) =>
   spec.kind === 'Job' && child && pods.length === 0 && record?.state === 'Pending' ? `its Job has no pod yet: kubectl describe job ${metadata.name} says why` : undefined;
 
 /** All pods of its Deployment are of this generation's template, as kubectl rollout status asks. */
-function isRolledOut({ object, child, childIsApplied }: SeenWorkload): boolean {
-  if (object.spec.kind === 'Job') return true;
+function isRolledOut({ child, childIsApplied }: SeenWorkload): boolean {
   const { observedGeneration = 0, replicas = 0, updatedReplicas = 0 } = (child as Deployment | undefined)?.status ?? {};
   return childIsApplied && observedGeneration >= (child!.metadata.generation ?? 0) && updatedReplicas >= replicas;
 }
@@ -42,7 +53,7 @@ function hindrance(seen: SeenWorkload): string | undefined {
   if (object.metadata.deletionTimestamp !== undefined && seen.pods.length > 0) return waitsFor(seen);
   if (isNameTaken(seen)) return othersOwn(object.spec.kind, object.metadata);
   const against = preview?.decision === 'refuse' ? preview.message : undefined;
-  return refusal(seen) ?? cutOff(seen) ?? waiting(seen) ?? against ?? idleJob(seen);
+  return refusal(seen) ?? cutOff(seen) ?? waiting(seen) ?? against ?? stuckContainer(seen) ?? idleJob(seen);
 }
 
 function message(seen: SeenWorkload): string {
@@ -62,20 +73,21 @@ function whyNotReady(seen: SeenWorkload, ready: number): string | undefined {
   if (object.metadata.deletionTimestamp !== undefined) return 'BeingDeleted';
   if (isNameTaken(seen)) return 'NameTaken';
   if (cutOff(seen)) return 'CutOff';
-  if (ready >= object.spec.replicas) return isRolledOut(seen) ? undefined : 'RollingOut';
+  // Whoever waits for a Job, as for a migration, waits for its end.
+  if (object.spec.kind === 'Job' && ready > 0) return 'NotComplete';
+  if (object.spec.kind !== 'Job' && ready >= object.spec.replicas) return isRolledOut(seen) ? undefined : 'RollingOut';
   if (preview === null) return 'NamespaceNotEnforced';
   const refused = refusal(seen);
   if (preview.decision === 'refuse' || refused?.includes('admission webhook')) return 'RefusedByPolicy';
   return refused ? 'PodsNotCreated' : 'NotEnoughPods';
 }
 
-function readiness(seen: SeenWorkload, ready: number): ConditionInput {
+function readiness(seen: SeenWorkload, ready: number): ConditionInput[] {
   const { record } = seen;
-  if (record?.state === 'Completed') return { type: 'Ready', status: 'True', reason: 'Completed', message: 'it has finished' };
-  if (record?.state === 'Failed' || record?.state === 'Slashed')
-    return { type: 'Ready', status: 'False', reason: record.state, message: record.reason };
+  if (record?.state === 'Completed') return [{ type: 'Ready', status: 'True', reason: 'Completed', message: 'it has finished' }];
+  if (record?.state === 'Failed' || record?.state === 'Slashed') return stalled({ reason: record.state, message: record.reason });
   const reason = whyNotReady(seen, ready);
-  return { type: 'Ready', status: reason ? 'False' : 'True', reason: reason ?? 'Running', message: cutText(message(seen), MAX_MESSAGE) };
+  return [{ type: 'Ready', status: reason ? 'False' : 'True', reason: reason ?? 'Running', message: cutText(message(seen), MAX_MESSAGE) }];
 }
 
 export function status(seen: SeenWorkload): StatusPart<Workload> {
@@ -93,7 +105,7 @@ export function status(seen: SeenWorkload): StatusPart<Workload> {
     readyReplicas,
     nodes: [...new Set(decisions.map(({ node }) => node))].toSorted().slice(0, MAX_DECISIONS),
     decisions: decisions.slice(0, MAX_DECISIONS),
-    conditions: [object.metadata.deletionTimestamp === undefined ? accepted! : leaving(), readiness(seen, readyReplicas)],
+    conditions: [object.metadata.deletionTimestamp === undefined ? accepted! : leaving(), ...readiness(seen, readyReplicas)],
   };
 }
 
