@@ -14,6 +14,9 @@ export interface Port {
 /** Whether it stands for all addresses of the machine, and so is none to dial. */
 export const isWildcard = (host: string): boolean => host === EVERYWHERE || host === '0.0.0.0';
 
+/** Where a program listens that others reach at `host`. IPv6 only where that needs it, for a firewall may know nothing of it. */
+export const wildcardFor = (host: string): string => (host.includes(':') ? EVERYWHERE : '0.0.0.0');
+
 /** As in a URL: an address of IPv6 is in brackets (RFC 3986, 3.2.2). */
 export const hostAndPort = ({ host, port }: Pick<Port, 'host' | 'port'>): string => `${host.includes(':') ? `[${host}]` : host}:${port}`;
 

@@ -6,7 +6,9 @@ import { Seldom } from './seldom.js';
 
 export function failedLinks(logger: Logger, { linkRefusals }: NodeMetrics, nameOf: (index: number) => string): Pick<MeshHandlers, 'refused' | 'unreached'> {
   const seldom = new Seldom();
-  const tell = (message: string, { code, message: reason }: Error & { code?: string }, about: Record<string, string>): void => {
+  const tell = (message: string, error: Error, about: Record<string, string>): void => {
+    // Where a name has several addresses, only the errors within say anything.
+    const { code, message: reason } = (error instanceof AggregateError ? error.errors[0] : error) as NodeJS.ErrnoException;
     if (seldom.isDue([reason, about])) logger.info(message, { code, ...about, reason });
   };
   return {

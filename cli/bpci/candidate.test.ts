@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { loadNodeConfig } from '../../chain/node/config.js';
+import { loadNodeConfig, loadNodeFile } from '../../chain/node/config.js';
 import { introduction, makeCandidate } from './candidate.js';
 import { createNetwork, portsOf } from './network.js';
 
@@ -24,6 +24,18 @@ describe('a candidate', () => {
     await makeCandidate({ from: at('network/genesis.json'), ...made });
     expect(loadNodeConfig(at('elsewhere'))).toMatchObject({ name: 'partner', peer: { host: '0.0.0.0', port: 21_304 }, peers: [] });
     await expect(makeCandidate({ ...made, from: at('nowhere'), home: at('third'), out: at('third.json') })).rejects.toThrow(/nowhere/);
+  });
+  it('at an address of IPv6 listens there, as a founder does', async () => {
+    const peerAddress = { host: '2001:db8::1', port: 21_304 };
+    await makeCandidate({ from: at('network/genesis.json'), home: at('six'), name: 'six', peerAddress, apiPort: 21_001, metricsPort: 21_101, out: at('six.json') });
+    await createNetwork({ dataDir: at('founded'), chainId: 'test-chain', validators: 1, blockTimeMs: 1_000, finalityThreshold: 67, accounts: [], ports: portsOf(21_001, 21_101), peers: [peerAddress] });
+    for (const home of ['six', 'founded/validator-0']) expect(loadNodeConfig(at(home)).peer).toEqual({ host: '::', port: 21_304 });
+  });
+  it('listens for links where the home does that it is made from, and keeps as much', async () => {
+    const from = at('network/validator-0');
+    writeFileSync(path.join(from, 'node.json'), JSON.stringify({ ...loadNodeFile(from), peer: { host: '::', port: 21_300 }, retainBlocks: 9_000 }));
+    await makeCandidate({ from, home: at('like'), name: 'like', peerAddress: PEER, apiPort: 21_001, metricsPort: 21_101, out: at('like.json') });
+    expect(loadNodeFile(at('like'))).toMatchObject({ api: { host: '127.0.0.1' }, peer: { host: '::', port: 21_304 }, retainBlocks: 9_000 });
   });
 });
 

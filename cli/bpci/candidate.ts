@@ -1,7 +1,7 @@
 // The home of a node that is no member of the set: it follows, and may join; and the file that says who it is.
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
-import { hostAndPort } from '../../api/listen.js';
+import { hostAndPort, wildcardFor } from '../../api/listen.js';
 import { homeFiles, loadGenesis, type NodeFile } from '../../chain/node/config.js';
 import { reasonOf } from '../../chain/node/nodeError.js';
 import { createFile, disk, makeDirectory } from '../../chain/node/storage/durableFile.js';
@@ -27,15 +27,14 @@ export async function makeCandidate({ from, home, name, peerAddress, apiPort, me
   if (!/^[a-z0-9](?:[a-z0-9.-]{0,251}[a-z0-9])?$/.test(name)) throw new CliError(`--name ${name}: expected lower-case letters, digits, "-" and "."`);
   if (existsSync(home) && readdirSync(home).length > 0) throw new CliError(`--home ${home}: the directory is not empty; nothing was overwritten, name another one`);
   if (existsSync(out)) throw new CliError(`--out ${out}: the file is there already; nothing was overwritten, name another one`);
-  const { genesis, peers, api, metrics, logLevel } = networkOf(from);
+  const { genesis, ...like } = networkOf(from, wildcardFor(peerAddress.host));
   const keys = generateValidatorKeys();
   const candidate: NewValidator = { ...validatorOf(name, keys), endpoint: hostAndPort(peerAddress) };
   const node: NodeFile = {
-    api: { host: api.host, port: apiPort },
-    metrics: { host: metrics.host, port: metricsPort },
-    peer: { host: api.host, port: peerAddress.port },
-    peers,
-    logLevel,
+    ...like,
+    api: { ...like.api, port: apiPort },
+    metrics: { ...like.metrics, port: metricsPort },
+    peer: { host: like.peer.host === '0.0.0.0' ? wildcardFor(peerAddress.host) : like.peer.host, port: peerAddress.port },
     name,
   };
   await writeHome(home, keys, genesis, node);
@@ -51,13 +50,13 @@ export async function makeCandidate({ from, home, name, peerAddress, apiPort, me
 }
 
 /** `from`: a home directory, or a genesis document alone, which does not say where validators are reached: they dial who joins them. */
-function networkOf(from: string): Pick<NodeFile, 'peers' | 'api' | 'metrics' | 'logLevel'> & { genesis: Genesis } {
+function networkOf(from: string, host: string): NodeFile & { genesis: Genesis } {
   if (!statSync(from, { throwIfNoEntry: false })?.isFile()) {
     const files = homeFiles(from);
     return { genesis: loadGenesis(files.genesis), ...readNodeFile(files.config) };
   }
-  const everywhere = { host: '0.0.0.0', port: 21_300 };
-  return { genesis: loadGenesis(from), peers: [], api: everywhere, metrics: everywhere, logLevel: 'info' };
+  const everywhere = { host, port: 21_300 };
+  return { genesis: loadGenesis(from), peers: [], api: everywhere, metrics: everywhere, peer: everywhere, logLevel: 'info' };
 }
 
 /** Who the holder of a home is, as "bpci validators propose --add" takes it: where a key never leaves its home. */

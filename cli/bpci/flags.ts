@@ -91,9 +91,9 @@ export function hostPorts(text: string, earlier: HostPort[] = []): HostPort[] {
 }
 
 export function hostPort(text: string): HostPort {
-  const match = /^([a-zA-Z0-9.-]{1,253}|\[[0-9a-f:]+\]):(\d{1,5})$/.exec(text);
+  const match = /^([a-zA-Z0-9.-]{1,253}|\[[0-9a-fA-F:]+\]):(\d{1,5})$/.exec(text);
   if (!match) throw new InvalidArgumentError('expected HOST:PORT, such as bpci-0.bpci:21300.');
-  return { host: match[1]!.replace(/^\[|\]$/g, ''), port: port(match[2]!) };
+  return { host: match[1]!.replace(/^\[(.*)\]$/, (_, address: string) => address.toLowerCase()), port: port(match[2]!) };
 }
 
 const ROLES = ['operator', 'webhook', 'node-operator', 'party', 'validator', 'identity'] as const;

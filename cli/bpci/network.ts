@@ -2,6 +2,7 @@
 import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { rename } from 'node:fs/promises';
 import path from 'node:path';
+import { hostAndPort, wildcardFor } from '../../api/listen.js';
 import { generateEd25519 } from '../../crypto/ed25519.js';
 import { validateGenesis } from '../../chain/ledger/genesis.js';
 import { homeFiles, loadGenesis, loadNodeFile, type NodeFile } from '../../chain/node/config.js';
@@ -91,7 +92,7 @@ export const genesisFile = (dataDir: string): string => path.join(dataDir, 'gene
 export async function createNetwork(network: NewNetwork): Promise<Genesis> {
   const { dataDir, validators, ports, peers } = network;
   if (peers.length === 0) mustNotCollide(ports, validators);
-  for (const { host, port } of peers) mustDiffer([['--api-port', ports.api], ['--metrics-port', ports.metrics], [`the port of --peer ${host}:${port}`, port]]);
+  for (const peer of peers) mustDiffer([['--api-port', ports.api], ['--metrics-port', ports.metrics], [`the port of --peer ${hostAndPort(peer)}`, peer.port]]);
   const isThere = existsSync(dataDir);
   if (isThere) mustBeEmpty(dataDir);
   const parent = path.dirname(path.resolve(dataDir));
@@ -161,7 +162,7 @@ export async function writeHome(home: string, keys: ValidatorKeys, genesis: Gene
 }
 
 function nodeFile({ ports, peers, validators }: Pick<NewNetwork, 'ports' | 'peers' | 'validators'>, index: number): NodeFile {
-  const host = peers.length === 0 ? LOOPBACK : '0.0.0.0';
+  const host = peers.length === 0 ? LOOPBACK : wildcardFor(peers[index]!.host);
   const addresses = peers.length === 0 ? Array.from({ length: validators }, (_, i) => ({ host: LOOPBACK, port: ports.peers + i })) : peers;
   return {
     api: { host, port: index === 0 || peers.length > 0 ? ports.api : ports.apiOthers + index },

@@ -65,7 +65,7 @@ export function checkLinkCertificate(bytes: Uint8Array, remoteStatic: string, ch
   if (certificate.staticKey !== remoteStatic) throw new LinkError('BadCertificate', 'the certificate is for another static key than the channel has');
   const index = allowed.findIndex((validator) => validator?.ed25519PublicKey === certificate.validator);
   const validator = allowed[index];
-  if (!validator) throw new LinkError('NotAllowed', `${certificate.validator} may not link: it is no validator of this chain, or not any more`);
+  if (!validator) throw new LinkError('NotAllowed', `${certificate.validator} may not link: it is no validator of this chain, or not any more, or this node is too far behind to know it (docs/operations/parties.md#start-far-behind)`);
   mustBeSigned(certificate, chainId, validator);
   return { index, startedAt: certificate.startedAt };
 }

@@ -46,6 +46,7 @@ const HOLD_MS = 9_000;
 const ASK_ANEW = 'it is asked for in another way';
 /** Between two tries while no validator answers; each leaves a line in the log. */
 const LONGEST_PAUSE_MS = 1_000;
+const DROPPED = 'it has dropped the next block; if this goes on, add an archive node to --from, or a validator and let --snapshot-sync-above take its snapshot';
 /** Where a fetch is cut short although some tell their height. Once it has executed blocks for a minute, it has a history and takes none. */
 const SNAPSHOT_TRIES = 3;
 
@@ -240,7 +241,8 @@ export class Relay {
         if (this.#stopped.signal.aborted) return;
         sayPruned = sources.failed(endpoint, this.#chain.height + 1, error);
         if (error instanceof NodeError && error.code !== 'BadBlock') return this.hooks.fatal(error);
-        this.hooks.logger.warn('leaving a validator', { code: (error as { code?: string }).code ?? 'Unverified', endpoint: endpoint.url, height: this.#chain.height, fault: (error as Error).message });
+        const { code = 'Unverified', message } = error as Error & { code?: string };
+        this.hooks.logger.warn('leaving a validator', { code, endpoint: endpoint.url, height: this.#chain.height, fault: code === 'Gone' ? DROPPED : message });
         if (error instanceof TransportError) endpoint.failed(Date.now());
         else endpoint.lied(Date.now());
         pauseMs = this.#chain.height > before ? DEFAULT_TIMING.retryMs : Math.min(LONGEST_PAUSE_MS, 2 * pauseMs);

@@ -1,10 +1,11 @@
 // Tells whether an LMDB file can be opened at all: LMDB maps it unchecked, so damage would end this process by a signal instead of an error.
 import { spawnSync } from 'node:child_process';
-import { closeSync, existsSync, openSync, readSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { accessSync, closeSync, constants, existsSync, openSync, readSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { NodeError } from '../nodeError.js';
 
 const DATA_FILE = 'data.mdb';
+const LOCK_FILE = 'lock.mdb';
 const MARK_FILE = 'opening';
 const PAGE_HEADER_BYTES = 24;
 const META_BYTES = 136;
@@ -70,6 +71,21 @@ function probe(directory: string, timeout: number): string | undefined {
   return run.signal ? `reading it ends a process by ${run.signal}` : `reading it fails: ${String(run.stderr).trim().split('\n').at(-1) ?? ''}`;
 }
 
+/** Throws NodeError 'BadConfig': LMDB would call such a store damaged, or die of it. Who only reads can do without the lock. */
+export function mustHaveAccess(directory: string, readOnly: boolean, access = accessSync): void {
+  for (const name of ['.', DATA_FILE, ...(readOnly ? [] : [LOCK_FILE])]) {
+    const file = path.join(directory, name);
+    try {
+      access(file, constants.R_OK | (readOnly ? 0 : constants.W_OK));
+    } catch (cause) {
+      const { code } = cause as NodeJS.ErrnoException;
+      if (code === 'ENOENT') continue;
+      const cure = code === 'EROFS' ? 'mount its file system for writing' : `give ${directory} and its files to the user who runs this (chown -R)`;
+      throw new NodeError('BadConfig', `${file} cannot be opened (${code}); ${cure}`, { cause });
+    }
+  }
+}
+
 /** Throws NodeError 'CorruptStore' when the file cannot be read; a thorough look is taken only if something is suspicious. */
 export function refuseDamagedStore(directory: string, probeMs = PROBE_TIMEOUT_MS): void {
   const file = path.join(directory, DATA_FILE);
@@ -98,6 +114,6 @@ export function markOpened(directory: string): void {
 }
 
 export function corruptStore(directory: string, why: string, cause?: unknown): NodeError {
-  const cure = 'move it away and start again: the blocks come back from the other validators';
+  const cure = 'move it away and start again: the blocks come back from the other validators, or by a relay if these have changed since the genesis (docs/operations/parties.md#start-far-behind)';
   return new NodeError('CorruptStore', `the block store in ${directory} is damaged (${why}); ${cure}`, { cause });
 }
