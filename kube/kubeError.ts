@@ -29,6 +29,15 @@ export class KubeError extends Error {
   }
 }
 
+const FIELD = /\bspec(?:\.[A-Za-z]+(?:\[\d+\])?)+/g;
+const MOST_FIELDS = 8;
+
+/** For a receipt, which every party reads for ever: the API server quotes what it refuses, passwords in variables and arguments too. */
+export function withoutValues(message: string): string {
+  const fields = [...new Set(message.match(FIELD))].slice(0, MOST_FIELDS);
+  return `the API server did not do what was asked${fields.length === 0 ? '' : ` about ${fields.join(', ')}`}`;
+}
+
 /** By HTTP status. */
 export const isStatus = (error: unknown, status: number): boolean => error instanceof KubeError && error.status === status;
 /** etcd takes no object of more than 1.5 MiB, which the API server passes on in etcd's words, as a fault of its own. */

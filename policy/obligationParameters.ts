@@ -17,9 +17,19 @@ export const unknownParameters = (spec: TrafficRuleSpec): string[] =>
     .filter(({ type, name }) => !knownOf(type).includes(name))
     .map(({ type, name, path }) => `${path}: nothing here reads ${JSON.stringify(name).slice(0, 100)}; ${type} has ${knownOf(type).join(', ')}. Correct the name, unless it is meant for a service mesh`);
 
+const hasPassword = (to = ''): boolean => URL.canParse(to) && new URL(to).username + new URL(to).password !== '';
+
+/** Refused, where other faults of a recipient are warned of: the rule would take it to the chain. */
+const passwordErrors = ({ obligations = [] }: TrafficRuleSpec): FieldError[] =>
+  obligations.flatMap(({ parameters: { to } = {} }, index) =>
+    hasPassword(to) ? [{ path: `spec.obligations[${index}].parameters.to`, value: new URL(to!).origin, message: 'has a user or password in it, which everybody could read', cure: 'leave them out' }] : []);
+
 /** validateResource, which throws on a parameter that is named as a member of every object, and has to go on so for old blocks. */
 export function validateApplied(resource: Resource, old?: Resource): FieldError[] {
   const isRule = resource.kind === 'TrafficRule' && schemaErrors('TrafficRule', resource).length === 0;
-  const reserved = isRule ? parametersOf((resource as TrafficRule).spec).filter(({ name }) => name in Object.prototype) : [];
-  return reserved.length > 0 ? reserved.map(({ name, path }) => ({ path, value: name, message: 'cannot be the name of a parameter', cure: 'give it another' })) : validateResource(resource, old);
+  if (!isRule) return validateResource(resource, old);
+  const { spec } = resource as TrafficRule;
+  const reserved = parametersOf(spec).filter(({ name }) => name in Object.prototype);
+  const errors = [...reserved.map(({ name, path }) => ({ path, value: name, message: 'cannot be the name of a parameter', cure: 'give it another' })), ...passwordErrors(spec)];
+  return errors.length > 0 ? errors : validateResource(resource, old);
 }

@@ -1,7 +1,7 @@
 // Key files: JSON {publicKey, privateKey} that only their owner may read; Ed25519 for accounts, BLS for nodes.
 import { closeSync, fchmodSync, fsyncSync, openSync, statSync, writeSync, type Stats } from 'node:fs';
 import { randomBytes } from 'node:crypto';
-import { FileFault, readFault, readTextFile, writeFault } from '../../api/textFile.js';
+import { FileFault, keyInPlaceOfPath, readFault, readTextFile, writeFault } from '../../api/textFile.js';
 import { bls } from '../../crypto/bls.js';
 import { ed25519FromSeed } from '../../crypto/ed25519.js';
 import { hex, object, ShapeError, type Shape } from '../../receipts/shape.js';
@@ -58,6 +58,8 @@ export function writeKeyFile(file: string, key: AccountKey | NodeKey): void {
 }
 
 function load<T>(file: string, shape: Shape<T>): T {
+  const misplaced = keyInPlaceOfPath(file);
+  if (misplaced) throw new ChainError('BadKeyFile', misplaced);
   mustBePrivate(file);
   try {
     return shape(JSON.parse(readTextFile(file)), 'key');

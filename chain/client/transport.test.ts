@@ -13,3 +13,7 @@ it.each<[string, (transport: Transport) => Promise<unknown>]>([
   onTestFinished(() => void server.close());
   await expect(ask(new Transport(`http://127.0.0.1:${(server.address() as AddressInfo).port}`))).rejects.toThrow('it answered 101');
 });
+
+it('takes no endpoint with a password, and does not repeat that', () => {
+  expect(() => new Transport('http://me:hunter2@127.0.0.1:21001')).toThrow(/^the endpoint at 127.0.0.1:21001 has a user or password in its URL; leave them out$/);
+});

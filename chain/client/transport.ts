@@ -54,6 +54,8 @@ export class Transport {
   constructor(readonly endpoint: string) {
     if (!URL.canParse(endpoint)) throw new TransportError('BadEndpoint', `endpoint "${endpoint}" is no URL; write it as http://127.0.0.1:21001`);
     this.#base = new URL(endpoint);
+    // It would be in every error that names the endpoint, also in answers to strangers.
+    if (this.#base.username + this.#base.password !== '') throw new TransportError('BadEndpoint', `the endpoint at ${this.#base.host} has a user or password in its URL; leave them out`);
     if (!/^https?:$/.test(this.#base.protocol)) throw new TransportError('BadEndpoint', `endpoint "${endpoint}" is neither http nor https`);
     this.#client = this.#base.protocol === 'https:' ? https : http;
     this.#agent = new this.#client.Agent({ keepAlive: true, maxSockets: MAX_SOCKETS, scheduling: 'lifo', noDelay: true });

@@ -25,3 +25,7 @@ it.each([
   expect(error).toMatchObject({ code: 'BadKeyFile' });
   expect(inspect(error)).not.toContain(secret.slice(0, 8));
 });
+
+it.each([loadKeyFile, loadAccountKeys, loadValidatorKeys])('%o does not quote a key that is given in place of its file', (load) => {
+  expect(() => load(JSON.stringify(ed25519))).toThrow(/^a key was given in place of its file; write it to one with mode 600, and name that$/);
+});

@@ -1,7 +1,7 @@
 // A validator's two identity keys and the file that holds them: Ed25519 for messages, BLS for commit seals.
 import { statSync } from 'node:fs';
 import { randomBytes } from 'node:crypto';
-import { FileFault, readTextFile } from '../../api/textFile.js';
+import { FileFault, keyInPlaceOfPath, readTextFile } from '../../api/textFile.js';
 import { bls } from '../../crypto/bls.js';
 import { ed25519FromSeed, generateEd25519, type Ed25519KeyPair } from '../../crypto/ed25519.js';
 import { toHex, utf8 } from '../../crypto/encoding.js';
@@ -60,6 +60,8 @@ export function loadAccountKeys(file: string): Ed25519KeyPair {
 }
 
 function load<T>(file: string, as: Shape<T>): T {
+  const misplaced = keyInPlaceOfPath(file);
+  if (misplaced) throw new NodeError('BadKeyFile', misplaced);
   try {
     const text = readTextFile(file);
     mustBePrivate(file);

@@ -18,6 +18,7 @@ import { readGenesis } from './config.js';
 import { appealsOf, filedTexts } from './filedTexts.js';
 import { readObjectFile, unsignedIn, writeObjectFile } from './objectFile.js';
 import { chainOptions, outputOption, type CommonFlags, type Print } from './options.js';
+import { mustBeDisclosable, mustBeRevealable } from './sealedUntilDue.js';
 import { checked, fileOptions, signingKey, signingOptions, submit, tell, type FileFlags, type SigningFlags } from './signing.js';
 import { startingWith, wholeId } from './wholeId.js';
 import { withChain } from './withChain.js';
@@ -49,7 +50,11 @@ export function addDisputeCommands(program: Command, print: Print): void {
   sub('evidence', 'file evidence').argument('<case>').argument('<file>', 'YAML or JSON with type and what belongs to it, or a saved receipt')
     .action(async (id: string, file: string, flags: SigningFlags) => {
       const evidence = readEvidence(file);
-      tell(print, await submit(flags, 'case.evidence', async (client) => ({ caseId: await wholeId(client, 'case', id), evidence })));
+      tell(print, await submit(flags, 'case.evidence', async (client) => {
+        const found = await startingWith<CaseRecord>(client, 'case', id);
+        mustBeDisclosable(checked('case.evidence', { caseId: found.id, evidence }).evidence, found);
+        return { caseId: found.id, evidence };
+      }));
     });
   sub('appeal', 'appeal a decision to the next tier').argument('<case>').requiredOption('--grounds <text>', 'why')
     .action(async (id: string, flags: SigningFlags & { grounds: string }) => tell(print, await submit(flags, 'case.appeal', async (client) => ({ caseId: await wholeId(client, 'case', id), grounds: flags.grounds }))));
@@ -59,7 +64,11 @@ export function addDisputeCommands(program: Command, print: Print): void {
   sub('reveal', 'reveal the ballot that was committed to').argument('<case>').requiredOption('--ballot <file>', 'the file that commit wrote')
     .action(async (id: string, flags: SigningFlags & { ballot: string }) => {
       const ballot = readJsonInput('--ballot', flags.ballot) as Ballot;
-      tell(print, await submit(flags, 'case.reveal', async (client) => ({ caseId: await wholeId(client, 'case', id), ballot })));
+      tell(print, await submit(flags, 'case.reveal', async (client) => {
+        const found = await startingWith<CaseRecord>(client, 'case', id);
+        mustBeRevealable(checked('case.reveal', { caseId: found.id, ballot }).ballot, found, signingKey(flags.key).publicKey);
+        return { caseId: found.id, ballot };
+      }));
     });
   sub('arbitrate', 'register as an arbitrator').requiredOption('--categories <list>', 'Scheduling, Performance, Economic, Security, Governance').option('--conflicts <accounts>', 'whose cases you cannot hear', '')
     .action(async (flags: SigningFlags & { categories: string; conflicts: string }) =>

@@ -14,7 +14,7 @@ import type { DecisionBook } from '../ledger/decisionBook.js';
 import type { PassResult, Reconciler } from '../runtime/controller.js';
 import type { EventRecorder } from '../runtime/eventRecorder.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
-import { isKubeError } from '../../kube/kubeError.js';
+import { isKubeError, withoutValues } from '../../kube/kubeError.js';
 import { RESOURCES, type Pod, type ReplicaSet } from '../../kube/kubeObject.js';
 import type { OperatorMetrics } from '../runtime/metrics.js';
 import type { AdmissionBook } from './admissionBook.js';
@@ -219,7 +219,7 @@ export class EnforcementReconciler implements Reconciler {
     const error = faults.get(deed);
     const isCut = pod.metadata.labels?.[RUNTIME_LABELS.cut] === 'true';
     if (isCut || !isKubeError(error, 'Forbidden', 'Invalid')) throw error;
-    if (step.do === 'cut') return this.#asFarAsNeeded(pod, judgement, { do: 'stop', why: `it cannot be cut off: ${error.message}` });
+    if (step.do === 'cut') return this.#asFarAsNeeded(pod, judgement, { do: 'stop', why: `it cannot be cut off: ${error.code === 'Invalid' ? withoutValues(error.message) : error.message}` });
     if (step.do !== 'detach') throw error;
     this.#turns.delete(step.controller);
     return this.#asFarAsNeeded(pod, judgement, { do: 'cut' });

@@ -8,7 +8,9 @@ import type { PolicySetReader } from '../ledger/policySetReader.js';
 import { RefusalMemory } from '../ledger/refusalMemory.js';
 import { policyObjectKind } from '../policyObject/policyObjectKind.js';
 import type { EventRecorder } from '../runtime/eventRecorder.js';
+import { describeError } from '../../kube/describeError.js';
 import type { Informer } from '../../kube/informer.js';
+import { KubeError } from '../../kube/kubeError.js';
 import { journalTelling } from '../testing/journalTelling.js';
 import type { WorkloadSources } from '../workload/gather.js';
 import { workloadKind } from '../workload/workloadKind.js';
@@ -26,7 +28,7 @@ function stand() {
   const hands = { api: { patch }, chain: { send } } as unknown as Hands;
   const informer = { get: () => object } as unknown as Informer<BisoPolicy>;
   const reconciler = new ResourceReconciler(policyObjectKind<BisoPolicy>('BisoPolicy', { policies, now: () => 0, policySet: aPolicySet }), informer, { ...hands, journal: journalTelling(() => send('reconcile.report')) }, new RefusalMemory(REFUSAL_STANDS_MS), { record: async () => undefined } as unknown as EventRecorder);
-  return { object, reconciler, puts: () => send.mock.calls.filter(([type]) => type === 'policy.put').length };
+  return { object, reconciler, send, puts: () => send.mock.calls.filter(([type]) => type === 'policy.put').length };
 }
 
 it('is sent again after a while, though no policy changes', async () => {
@@ -53,6 +55,14 @@ it('is stalled while the API server refuses its generation, and no longer once a
   expect([object.status?.observedGeneration, types()]).toEqual([1, ['Stalled']]);
   await reconciler.reconcile('p');
   expect(object.status?.conditions?.map(({ type }) => type)).not.toContain('Stalled');
+});
+
+it("shows the API server's words in the status, and leaves what they quote out of the receipt", async () => {
+  const { object, reconciler, send } = stand();
+  const error = new KubeError('Invalid', 422, 'spec.template.spec.containers[0].env[0].name: Invalid value: "DB_PASSWORD=hunter2"');
+  await reconciler.showFailure('p', describeError(error), 1);
+  expect(JSON.stringify(object.status)).toContain('hunter2');
+  expect(send.mock.calls).toMatchObject([['reconcile.report', { reason: 'Invalid: the API server did not do what was asked about spec.template.spec.containers[0].env[0].name' }]]);
 });
 
 it('a Workload without ready pods says in its status why a pass failed, and one with others where they are', async () => {

@@ -8,8 +8,8 @@ import { ledgerGeneration } from '../ledger/ledgerGeneration.js';
 import type { RefusalMemory, Refused } from '../ledger/refusalMemory.js';
 import type { PassResult, Reconciler } from '../runtime/controller.js';
 import type { EventInput, EventRecorder } from '../runtime/eventRecorder.js';
+import type { DescribedError } from '../../kube/describeError.js';
 import type { Informer } from '../../kube/informer.js';
-
 import { RESOURCES } from '../../kube/kubeObject.js';
 import { StatusWriter } from '../runtime/statusWriter.js';
 import { carryOut, type Hands } from './carryOut.js';
@@ -56,7 +56,7 @@ interface Pass {
 
 const CHAIN_IS_AWAY = ['Unreachable', 'Timeout', 'Expired', 'Unverified', 'NotStarted', 'Stopped', 'NoKey'];
 /** The API server does not take what the spec says. */
-const FAULTS_OF_SPEC = ['Invalid', 'UnknownField'];
+const FAULTS_OF_SPEC = ['Invalid', 'InvalidField', 'UnknownField'];
 const CONFLICTS_SHOWN_FROM = 3;
 const REASON_BYTES = 1_024;
 const ACTION_BYTES = 512;
@@ -147,7 +147,7 @@ export class ResourceReconciler<R extends Resource, Seen> implements Reconciler 
     else if (results.length > 0) this.refusals.forget(key);
   }
 
-  async showFailure(key: string, { code, message: whole }: { code: string; message: string }, failures: number): Promise<void> {
+  async showFailure(key: string, { code, message: whole, discreet }: DescribedError, failures: number): Promise<void> {
     const message = shortened(whole);
     const object = this.informer.get(key);
     if (!object || (code === 'Conflict' && failures < CONFLICTS_SHOWN_FROM)) return;
@@ -166,7 +166,7 @@ export class ResourceReconciler<R extends Resource, Seen> implements Reconciler 
     const memory = this.#memoryOf(object);
     const failure = `${generation}/${code}`;
     if (memory.failure === failure || CHAIN_IS_AWAY.includes(code)) return;
-    await this.#report(object, 'failed', `${code}: ${message}`, { actions: [] });
+    await this.#report(object, 'failed', `${code}: ${discreet ?? message}`, { actions: [] });
     memory.failure = failure;
   }
 

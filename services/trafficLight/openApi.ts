@@ -36,7 +36,7 @@ const flow = {
         healthy: measured('boolean', 'The destination is healthy.'),
       },
     },
-    requester: { type: 'string', maxLength: 253, default: '' },
+    requester: { type: 'string', maxLength: 253, default: '', description: 'The program that asks. A recorded decision shows it to every party for ever: name no person.' },
     record: { type: 'boolean', description: 'Record the decision on the chain; the default follows --pipeline-mode.' },
   },
 };

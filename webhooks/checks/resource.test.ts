@@ -332,3 +332,18 @@ describe('warnOfMeaning', () => {
   });
   it('has nothing to say of other kinds', () => expect(warn('EncCluster', clusterSpec)).toEqual([]));
 });
+
+describe('what goes to the chain of a refusal has no password', () => {
+  it("of a Job's template that is changed", async () => {
+    const job = (token: string) => resourceRequest('Workload', workload({ kind: 'Job', template: { spec: { containers: [{ args: [token], name: 'a', image: 'i' }] } } }));
+    const facts = await checkResource({ ...job('hunter2'), operation: 'UPDATE', oldObject: { ...job('before').object, status: { state: 'Running', replicas: 1 } } }, testContext());
+    expect(facts?.guards).toMatchObject([{ message: 'spec.template: it cannot be changed once a Job has had pods' }]);
+    expect(JSON.stringify(facts)).not.toContain('hunter2');
+  });
+
+  it('of a recipient of notices', async () => {
+    const facts = await checkResource(resourceRequest('TrafficRule', { ...yellow, obligations: [{ type: 'notify', parameters: { to: 'https://me:hunter2@bank.example/in' } }] }), testContext());
+    expect(facts?.guards).toMatchObject([{ message: expect.stringContaining('to: "https://bank.example" has a user or password in it') as string }]);
+    expect(JSON.stringify(facts)).not.toContain('hunter2');
+  });
+});

@@ -37,7 +37,9 @@ import { freedNamespaces } from './freedNamespaces.js';
 import { proposedErrors, sizeErrors } from './ledgerErrors.js';
 import { recordable } from './recordable.js';
 
-const fieldGuard = ({ path, value, message, cure }: FieldError): Violation => guard('InvalidField', `${path}: ${showValue(value)} ${message}`, cure);
+/** A verdict is on the chain for ever, and parts of a template can hold passwords. */
+const isPartOfTemplate = ({ path, value }: FieldError) => path.startsWith('spec.template') && typeof value === 'object' && value !== null;
+const fieldGuard = (error: FieldError): Violation => guard('InvalidField', `${error.path}: ${isPartOfTemplate(error) ? 'it' : showValue(error.value)} ${error.message}`, error.cure);
 
 const objectOf = ({ kind, namespace, name, object, oldObject }: AdmissionRequest): AdmissionFacts['object'] => {
   const metadata = (object ?? oldObject)?.metadata;
