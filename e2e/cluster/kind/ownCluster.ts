@@ -1,11 +1,13 @@
 // What a kind cluster of an own node image needs besides kind: its configuration, routes between the nodes' pods, volumes, and a DNS that answers.
+import path from 'node:path';
 import type { AdminKubectl } from '../adminKubectl.js';
+import { clusterSources } from '../clusterSources.js';
 import type { IpFamily } from '../provider.js';
 import { applyVolumes, volumeFolders } from '../services/volumes.js';
 import { eventually } from '../shell/eventually.js';
 import { runCommand } from '../shell/runCommand.js';
 
-/** Apart from the local provider's, for both may be up on one machine; networkPolicies.yaml names the services' of IPv4 again. */
+/** Apart from the local provider's, for both may be up on one machine; networkPolicies.yaml and ipv6Firewall.yaml name the services' again. */
 const SUBNETS = {
   ipv4: { pods: '10.245.0.0/16', services: '10.97.0.0/16' },
   ipv6: { pods: 'fd00:10:245::/56', services: 'fd00:10:97::/112' },
@@ -32,9 +34,10 @@ interface NodeAddress {
 }
 
 async function firewallForIpv6(kubectl: AdminKubectl): Promise<void> {
-  const kept = JSON.parse(await kubectl(['-n', 'kube-system', 'get', 'daemonset/kube-router', '-o', 'jsonpath={.spec.template.spec.containers[0].args}'])) as string[];
-  const args = [...kept.filter((flag) => !/^--(service-cluster-ip-range|enable-ipv)/.test(flag)), `--service-cluster-ip-range=${SUBNETS.ipv6.services}`, '--enable-ipv4=false', '--enable-ipv6=true'];
-  await kubectl(['-n', 'kube-system', 'patch', 'daemonset/kube-router', '-p', JSON.stringify({ spec: { template: { spec: { containers: [{ name: 'kube-router', args }] } } } })]);
+  const file = (name: string) => path.join(clusterSources, 'kind', name);
+  const script = await kubectl(['create', 'configmap', 'kube-router', `--from-file=ip6tables-restore=${file('ip6tables-restore.sh')}`, '--dry-run=client', '-o', 'json']);
+  await kubectl(['-n', 'kube-system', 'apply', '-f', '-'], { input: script });
+  await kubectl(['-n', 'kube-system', 'patch', 'daemonset/kube-router', '--patch-file', file('ipv6Firewall.yaml')]);
 }
 
 export async function completeCluster(kubectl: AdminKubectl, environment: NodeJS.ProcessEnv, family: IpFamily): Promise<string[]> {
