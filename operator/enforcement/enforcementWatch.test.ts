@@ -7,6 +7,7 @@ import type { PolicySet } from '../../policy/types.js';
 import { EnforcementWatch, type WatchSources } from './enforcementWatch.js';
 import type { Judged } from './policyReport.js';
 import { RunningPods } from './runningPods.js';
+import { subjectKeyOf } from './subjectKey.js';
 
 const pod = (metadata: object = {}, status: object = { phase: 'Running' }, spec: object = {}) =>
   ({ metadata: { name: 'a', namespace: 'payments', uid: 'a', labels: {}, ...metadata }, spec: { nodeName: 'eu-1', containers: [{ name: 'a', image: 'x' }], ...spec }, status }) as unknown as Pod;
@@ -27,6 +28,13 @@ it.each<[string, Pod, boolean]>([
   const { watch, looked } = stand();
   watch.pod({ type: 'updated', old: pod(), object });
   expect(looked).toEqual(isLookedAt ? ['a'] : []);
+});
+
+it.each([['db', ['StatefulSet/db', 'Pod/a']], ['no_such', []]])('the reports that a pod leaves and comes to, when it loses the owner %s', (name, subjects) => {
+  const reported: string[] = [];
+  const { watch } = stand(undefined, { report: (one: Pod) => reported.push(subjectKeyOf(one)) });
+  watch.pod({ type: 'updated', old: pod({ ownerReferences: [{ apiVersion: 'apps/v1', kind: 'StatefulSet', name, uid: 's' }] }), object: pod() });
+  expect(reported).toEqual(subjects.map((subject) => `payments/${subject}`));
 });
 
 it('the next pod of a ReplicaSet that is to be moved, when the one before goes', () => {

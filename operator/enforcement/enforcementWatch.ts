@@ -13,6 +13,7 @@ import { nextEnding } from './exceptionEnds.js';
 import { nextWindow } from './networkPolicies.js';
 import type { NodeRegions } from './nodeRegions.js';
 import type { RunningPods } from './runningPods.js';
+import { subjectKeyOf } from './subjectKey.js';
 
 type Queued = { queue: Pick<WorkQueue, 'add' | 'addAfter'> };
 
@@ -84,6 +85,8 @@ export class EnforcementWatch {
       running.setJudged(object.metadata.uid, undefined);
       this.sources.report(object);
     } else running.put(object);
+    // Left behind by its controller, or adopted.
+    if (change.type === 'updated' && subjectKeyOf(change.old) !== subjectKeyOf(object)) for (const pod of [change.old, object]) this.sources.report(pod);
     if (change.type === 'updated' && !matters(change.old, object)) return;
     // It was judged for this node when it was placed: what its start changes is looked at once.
     queues.enforcement.queue.addAfter(object.metadata.uid, change.type === 'deleted' ? 0 : SETTLED_MS);

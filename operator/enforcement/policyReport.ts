@@ -24,7 +24,10 @@ export interface Subject {
   namespace: string;
   name: string;
   uid: string;
+  /** With the last of which its report goes; itself when absent. */
+  owners?: OwnerReference[];
 }
+type OwnerReference = NonNullable<KubeObject['metadata']['ownerReferences']>[number];
 
 const SOURCE = 'enc-operator';
 /** A report is read by people and dashboards; it is kept far from what etcd takes. */
@@ -85,7 +88,7 @@ export function policyReport(subject: Subject, judged: readonly Judged[]): Polic
       name: reportName(subject),
       namespace,
       labels: MANAGED,
-      ownerReferences: [{ apiVersion, kind, name, uid }],
+      ownerReferences: subject.owners ?? [{ apiVersion, kind, name, uid }],
     },
     scope: { apiVersion, kind, namespace, name, uid },
     summary: { pass: count('pass'), fail: count('fail'), warn: count('warn'), error: count('error'), skip: count('skip') },

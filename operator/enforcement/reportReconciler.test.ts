@@ -63,7 +63,7 @@ it.each([
   expect(patched).toEqual(there);
 });
 
-it('has one for all pods of a ReplicaSet, also for one that is being moved, and empties it when they are gone', async () => {
+it('has one for all pods of a ReplicaSet, also for one that is being moved; they own it; and it empties it when they are gone', async () => {
   const running = new RunningPods();
   const owner = { apiVersion: 'apps/v1', kind: 'ReplicaSet', name: 'web-5d', uid: 'r1' };
   for (const [name, controller] of [['web-5d-a', true], ['web-5d-b', undefined]] as const) {
@@ -76,7 +76,7 @@ it('has one for all pods of a ReplicaSet, also for one that is being moved, and 
   for (const name of ['web-5d-a', 'web-5d-b']) running.remove(name);
   await reconciler.reconcile('payments/ReplicaSet/web-5d');
   expect(written).toMatchObject([
-    [expect.stringContaining('apply'), { metadata: { name: 'enc-replicaset-web-5d', ownerReferences: [owner] }, scope: owner }],
+    [expect.stringContaining('apply'), { metadata: { name: 'enc-replicaset-web-5d', ownerReferences: [{ kind: 'Pod', uid: 'web-5d-a' }, { kind: 'Pod', uid: 'web-5d-b' }] }, scope: owner }],
     [expect.stringContaining('merge'), { results: [], summary: { fail: 0 } }],
   ]);
   expect(new Set(written[0]![1].results.map(({ properties }) => properties?.pod))).toEqual(new Set(['web-5d-a', 'web-5d-b']));

@@ -2,6 +2,7 @@
 import type { Workload } from '../../api/index.js';
 import { API_VERSION } from '../../api/labels.js';
 import { hashOfJson } from '../../chain/client/hashOfJson.js';
+import { byText } from '../../policy/compiledPolicySet.js';
 import type { Informer } from '../../kube/informer.js';
 import type { PassResult, Reconciler } from '../runtime/controller.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
@@ -17,6 +18,13 @@ import { subjectOf } from './subjectKey.js';
 const NO_REPORT = 'what is no Workload gets no report while there is nothing to report';
 const hasNothingToReport = ({ action, judgement: { verdict } }: Judged): boolean => action === undefined && verdict.violations.length === 0 && verdict.obligations.length === 0;
 const madeAt = ({ metadata: { creationTimestamp = '' } }: Pod): number => Date.parse(creationTimestamp);
+const MOST_OWNERS = 8;
+
+/** Not by the controller, which a pod may have made up: the report would be collected as garbage. The oldest, for these change least. */
+function ownedByPods(pods: readonly Pod[]): Subject {
+  const oldest = pods.toSorted((a, b) => madeAt(a) - madeAt(b) || byText(a.metadata.name, b.metadata.name)).slice(0, MOST_OWNERS);
+  return { ...subjectOf(oldest[0]!), owners: oldest.map(({ metadata: { name, uid } }) => ({ apiVersion: 'v1', kind: 'Pod', name, uid })) };
+}
 
 export class ReportReconciler implements Reconciler {
   readonly name = 'PolicyReport';
@@ -99,7 +107,7 @@ export class ReportReconciler implements Reconciler {
     return this.#without.has(key) || (kind === 'Pod' && pods.every((pod) => madeAt(pod) >= this.#began));
   }
 
-  /** Without pods, as one that was scaled to none. */
+  /** Without pods, as a Workload that was scaled to none, or a controller that has left its pods behind. */
   #mayBeKept({ kind, namespace, name }: Subject): boolean {
     if (kind !== 'Workload') return kind !== 'Pod';
     const workload = this.workloads.get(`${namespace}/${name}`);
@@ -107,8 +115,7 @@ export class ReportReconciler implements Reconciler {
   }
 
   #subject({ namespace, kind, name }: { namespace: string; kind: string; name: string }, pods: readonly Pod[]): Subject | undefined {
-    // The newest: pods of a former one of this name may still be there.
-    if (kind !== 'Workload') return pods.length === 0 ? undefined : subjectOf(pods.reduce((a, b) => (madeAt(b) > madeAt(a) ? b : a)));
+    if (kind !== 'Workload') return pods.length === 0 ? undefined : ownedByPods(pods);
     const uid = this.workloads.get(`${namespace}/${name}`)?.metadata.uid;
     return uid === undefined ? undefined : { apiVersion: API_VERSION, kind, namespace, name, uid };
   }

@@ -4,10 +4,12 @@ import type { Pod } from '../../kube/kubeObject.js';
 import type { Subject } from './policyReport.js';
 
 const CONTROLLERS = ['apps/v1/ReplicaSet', 'apps/v1/StatefulSet', 'apps/v1/DaemonSet', 'batch/v1/Job'];
+/** Whoever makes a pod may write any owner into it. This leaves room for the rest of a report's name. */
+const NAME = /^(?=.{1,230}$)[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*$/;
 
 /** Of a pod without a Workload. One that is being moved names its ReplicaSet still, but not as its controller. */
 export function subjectOf({ metadata: { namespace, ownerReferences, ...own } }: Pod): Subject {
-  const { apiVersion, kind, name, uid } = ownerReferences?.find((owner) => CONTROLLERS.includes(`${owner.apiVersion}/${owner.kind}`)) ?? { ...own, apiVersion: 'v1', kind: 'Pod' };
+  const { apiVersion, kind, name, uid } = ownerReferences?.find((owner) => CONTROLLERS.includes(`${owner.apiVersion}/${owner.kind}`) && NAME.test(owner.name)) ?? { ...own, apiVersion: 'v1', kind: 'Pod' };
   return { apiVersion, kind, namespace, name, uid };
 }
 

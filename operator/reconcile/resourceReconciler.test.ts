@@ -55,6 +55,17 @@ it('is stalled while the API server refuses its generation, and no longer once a
   expect([object.status?.observedGeneration, types()]).toEqual([1, ['Stalled']]);
   await reconciler.reconcile('p');
   expect(object.status?.conditions?.map(({ type }) => type)).not.toContain('Stalled');
+  await reconciler.showFailure('p', { code: 'Invalid', message: 'at a later step' }, 1);
+  expect(types()).toEqual(['Stalled']);
+});
+
+it('does not say of a generation what failed with the one before', async () => {
+  const { object, reconciler, send } = stand();
+  await reconciler.reconcile('p');
+  const [status, sent] = [object.status, send.mock.calls.length];
+  object.metadata.generation = 2;
+  await reconciler.showFailure('p', { code: 'Invalid', message: 'no such field' }, 1);
+  expect([object.status, send.mock.calls.length]).toEqual([status, sent]);
 });
 
 it("shows the API server's words in the status, and leaves what they quote out of the receipt", async () => {
@@ -76,7 +87,7 @@ it('a Workload without ready pods says in its status why a pass failed, and one 
   await reconciler.showFailure('w', error, 1);
   expect(written.at(-1)!.status).toMatchObject({ state: 'Pending', message: error.message });
   object.metadata.uid = 'another';
-  object.status = { state: 'Running', observedGeneration: 1, readyReplicas: 1, message: 'placed by consensus' };
+  object.status = { state: 'Running', observedGeneration: 1, readyReplicas: 1, message: 'placed by consensus', conditions: [{ type: 'Ready', status: 'True', reason: 'Running', message: '', lastTransitionTime: '' }] };
   await reconciler.showFailure('w', error, 1);
   expect(Object.keys(written.at(-1)!.status)).toEqual(['conditions']);
   await reconciler.showFailure('w', { code: 'Invalid', message: `${'x'.repeat(40_000)}; the cure` }, 1);

@@ -45,6 +45,8 @@ interface Memory {
   reported: number;
   receipt: ReceiptReference | undefined;
   failure: string | undefined;
+  /** Generation that the last pass was about. */
+  tried?: number;
 }
 
 interface Pass {
@@ -63,6 +65,9 @@ const ACTION_BYTES = 512;
 
 /** Kubernetes quotes whole templates in its refusals, and takes no status with so much. The cure is at the end. */
 const shortened = (message: string): string => (message.length <= 1_000 ? message : cutText(message, 700) + cutText(message.slice(-250), 1_000));
+
+const isReadyAt = (generation: number | undefined, { observedGeneration, conditions = [] }: CommonStatus): boolean =>
+  observedGeneration === generation && conditions.some(({ type, status }) => type === 'Ready' && status === 'True');
 
 export class ResourceReconciler<R extends Resource, Seen> implements Reconciler {
   readonly #memory = boundedCache<Memory>(20_000);
@@ -104,11 +109,12 @@ export class ResourceReconciler<R extends Resource, Seen> implements Reconciler 
       return { quiet: 'the object is gone' };
     }
     const generation = object.metadata.generation ?? 0;
+    const memory = this.#memoryOf(object);
+    memory.tried = generation;
     const refused = (policyHeight: number) => this.refusals.standing(key, object.metadata, policyHeight);
     const seen = await this.kind.gather(object, refused);
     const plan = this.kind.plan(seen);
     const again = plan.againMs === undefined ? {} : { againMs: plan.againMs };
-    const memory = this.#memoryOf(object);
     const isNew = object.status?.observedGeneration !== generation && memory.reported !== generation;
     if (plan.steps.length === 0 && !isNew) {
       await this.#writeStatus(object, seen);
@@ -151,19 +157,21 @@ export class ResourceReconciler<R extends Resource, Seen> implements Reconciler 
     const message = shortened(whole);
     const object = this.informer.get(key);
     if (!object || (code === 'Conflict' && failures < CONFLICTS_SHOWN_FROM)) return;
+    const { generation } = object.metadata;
+    const memory = this.#memoryOf(object);
+    // It was changed meanwhile, perhaps for the better.
+    if ((memory.tried ?? generation) !== generation) return;
     const failed: ConditionInput = { type: 'Synced', status: 'False', reason: code, message };
     const present = this.#present(object);
-    const { generation } = object.metadata;
-    // Whoever waits reads no condition of a generation that is not observed.
-    const stalls = FAULTS_OF_SPEC.includes(code) && present.observedGeneration !== generation;
+    const stalls = FAULTS_OF_SPEC.includes(code) && !isReadyAt(generation, present);
     await this.#writer.write(object, {
       ...present,
+      // Whoever waits reads no condition of a generation that is not observed.
       ...(stalls ? { observedGeneration: generation } : {}),
       ...this.kind.failure?.(present as Partial<NonNullable<R['status']>>, message, object),
       conditions: setConditions(present.conditions ?? [], [failed, ...(stalls ? stalled({ reason: code, message }) : [])], generation, new Date().toISOString()),
     });
     await this.events.record(object, { type: 'Warning', reason: code, note: message, action: 'Reconcile' });
-    const memory = this.#memoryOf(object);
     const failure = `${generation}/${code}`;
     if (memory.failure === failure || CHAIN_IS_AWAY.includes(code)) return;
     await this.#report(object, 'failed', `${code}: ${discreet ?? message}`, { actions: [] });

@@ -238,7 +238,7 @@ describe('status', () => {
     ['a Job that runs', { kind: 'Job', child: 'ours', state: 'Running', pods: [ready] }, { state: 'Running', message: 'allowed', ready: 'False/NotComplete' }],
     ['an image that is not there', { child: 'ours', state: 'Scheduled', pods: [waitingFor('ContainerCreating'), waitingFor('ErrImagePull')] }, { state: 'Scheduled', message: 'container app of pod p waits: ErrImagePull: says the kubelet', ready: 'False/NotEnoughPods' }],
     ['completed', { kind: 'Job', child: 'ours', state: 'Completed' }, { state: 'Completed', message: 'allowed', ready: 'True/Completed' }],
-    ['failed', { kind: 'Job', child: 'ours', state: 'Failed' }, { state: 'Failed', message: 'allowed', ready: 'False/Failed' }],
+    ['failed', { kind: 'Job', child: 'ours', state: 'Failed' }, { state: 'Failed', message: 'because', ready: 'False/Failed' }],
     ['refused by the ledger', { onLedger: false, refused: true }, { state: 'Pending', message: 'no such EncCluster', ready: 'False/NotEnoughPods' }],
     [
       'not enforced',

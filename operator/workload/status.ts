@@ -57,9 +57,10 @@ function hindrance(seen: SeenWorkload): string | undefined {
 }
 
 function message(seen: SeenWorkload): string {
-  const { decisions, preview } = seen;
+  const { decisions, preview, record } = seen;
   const why = hindrance(seen);
   if (why) return why;
+  if (record?.state === 'Failed' || record?.state === 'Slashed') return record.reason;
   if (decisions.length > 0)
     return `placed by consensus: ${decisions
       .slice(0, 10)

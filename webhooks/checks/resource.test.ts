@@ -341,9 +341,9 @@ describe('what goes to the chain of a refusal has no password', () => {
     expect(JSON.stringify(facts)).not.toContain('hunter2');
   });
 
-  it('of a recipient of notices', async () => {
-    const facts = await checkResource(resourceRequest('TrafficRule', { ...yellow, obligations: [{ type: 'notify', parameters: { to: 'https://me:hunter2@bank.example/in' } }] }), testContext());
-    expect(facts?.guards).toMatchObject([{ message: expect.stringContaining('to: "https://bank.example" has a user or password in it') as string }]);
+  it.each(['https://me:hunter2', 'https://hunter2', 'https://me:hunter2/9+x', 'me:hunter2'])('of a recipient of notices, as %s', async (begin) => {
+    const facts = await checkResource(resourceRequest('TrafficRule', { ...yellow, obligations: [{ type: 'notify', parameters: { to: `${begin}@bank.example/in` } }] }), testContext());
+    expect(facts?.guards).toMatchObject([{ message: expect.stringContaining('to: "…@bank.example/in" has a user or password in it') as string }]);
     expect(JSON.stringify(facts)).not.toContain('hunter2');
   });
 });

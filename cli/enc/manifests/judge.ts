@@ -32,7 +32,7 @@ function placedNowhere(set: PolicySet, { facts }: Asked): string[] {
 function onNoNode(set: PolicySet, asked: Asked, committed: readonly NodeFacts[]): string[] {
   const { pod, data } = asked.facts;
   if (!pod) return [];
-  if (committed.length === 0) return data && compilePolicySet(set).asksForNode(data) ? ['rules about nodes were not asked, for no node is known: add Nodes to the files'] : [];
+  if (committed.length === 0) return data && compilePolicySet(set).asksForNode(data) ? ['rules about nodes were not asked, for no node is known in a region where it may run: add Nodes to the files'] : [];
   const verdict = onNodes(set, asked, committed);
   if (verdict?.decision === 'allow') return [];
   return [`it would be let in, and then wait, for no committed node is ${verdict ? `allowed: ${verdict.message}` : 'in a region that it is pinned to'}`];
