@@ -13,6 +13,7 @@ import { addExceptionCommand } from './enc/exceptionCommand.js';
 import { addExplainCommand } from './enc/explainCommand.js';
 import { addHistoryCommand } from './enc/historyCommand.js';
 import type { Print } from './enc/options.js';
+import { addLogKeysCommand } from './enc/logKeysCommand.js';
 import { addProposalCommands } from './enc/proposalCommands.js';
 import { addReceiptsCommand } from './enc/receiptsCommand.js';
 import { addReplayCommand } from './enc/replayCommand.js';
@@ -31,7 +32,7 @@ function encCommand(): Command {
     for (const one of add) one(program, print);
   };
   group('Look:', addStatusCommand, addExplainCommand, addAccountsCommand);
-  group('Receipts:', addReceiptsCommand, addVerifyCommand, addHistoryCommand, addReplayCommand, addReportCommand, addValidatorChangesCommand, addErasureCommands);
+  group('Receipts:', addReceiptsCommand, addVerifyCommand, addHistoryCommand, addReplayCommand, addReportCommand, addValidatorChangesCommand, addLogKeysCommand, addErasureCommands);
   group('Policies and exceptions:', addTestCommand, addDiffPolicyCommand, addExceptionCommand, addBreakGlassCommand, addUnregisterCommand);
   group('Agreements, votes and disputes:', addAgreementCommand, addProposalCommands, addDisputeCommands);
   program.commandsGroup('Help:').helpCommand('help [command]', 'display help for command');

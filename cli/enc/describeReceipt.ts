@@ -39,12 +39,14 @@ export function usageText(usage: ResourceUsage | null): string {
 }
 
 export function describeReceipt({ statement: { predicate } }: VerifiedReceipt): string {
-  const { operationType, object, outcome, code, reason, actor, resourceUsage } = predicate;
+  const { operationType, object, outcome, code, reason, actor, resourceUsage, details } = predicate;
+  const { user } = (details ?? {}) as { user?: unknown };
   return facts([
     ['operation', operationType],
     ...(object ? [['object', showObject(object)] as [string, string]] : []),
     ['outcome', `${outcome} (${code})`],
     ['reason', reason],
+    ...(typeof user === 'string' && user !== '' ? [['asked by', user] as [string, string]] : []),
     ['submitted by', actor],
     ...(operationType === 'placement.transition' ? [['used', usageText(resourceUsage)] as [string, string]] : []),
   ]);

@@ -38,6 +38,8 @@ describe('erase and whois', () => {
 
   it.each([
     ['a name that nobody has', () => erase(makeCluster().cluster, 'carol'), /no receipt of the cluster https:\/\/here names "carol"/],
+    ['a Secret that a finalizer keeps', () => erase({ ...makeCluster().cluster, remove: () => Promise.resolve() }, 'bob'), /^not erased: Secret person-b is still there/],
+    ['the name of a program', () => erase(makeCluster().cluster, 'system:serviceaccount:a:b'), /is no person's name/],
     ['a server that is none of Kubernetes', () => erase({ ...makeCluster().cluster, get: () => Promise.resolve(undefined) }, 'alice'), /has no list of Secrets/],
     ['what is no commitment', () => whois(makeCluster().cluster, 'alice'), /"alice" is no commitment/],
   ])('says so of %s', async (_what, ask, says) => {

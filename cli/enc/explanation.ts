@@ -36,6 +36,8 @@ export interface Explanation {
   verdict?: { decision: string; light: string; policyHeight: number; operation: string; violations: Violation[]; obligations: Obligation[]; receiptId: string; height: number } & Pick<VerdictDetails, 'exceptions' | 'without'>;
   /** The newest refusal since a pod was let in: of a change, an exec, or another pod of its name. */
   laterRefusal?: NonNullable<Explanation['verdict']> & { reason: string };
+  /** To which pod it gave way. */
+  preemption?: { reason: string; height: number };
   /** The newest thing that the operator did to it. */
   enforcement?: Enforcement & { height: number; receiptId: string };
   /** Of the block that made the placement or, where there is none, the verdict. */
@@ -81,6 +83,11 @@ function lastEnforcement({ receipts, uid }: Known): Explanation['enforcement'] {
   })[0];
 }
 
+function preemptionOf({ receipts, uid }: Known): Pick<Explanation, 'preemption'> {
+  const found = receipts.find((receipt) => predicateOf(receipt).code === 'Preempted' && isOf(uid, receipt));
+  return found ? { preemption: { reason: predicateOf(found).reason, height: found.height } } : {};
+}
+
 const placed = (receipts: readonly ReadReceipt[], height: number) =>
   receipts.find((receipt) => predicateOf(receipt).operationType === 'placement.request' && receipt.height === height);
 
@@ -108,6 +115,7 @@ export function explain(known: Known): Explanation {
     ...(verdict ? { verdict: verdictOf(verdict) } : {}),
     ...(later ? { laterRefusal: { ...verdictOf(later), reason: predicateOf(later).reason } } : {}),
     ...(enforcement ? { enforcement } : {}),
+    ...preemptionOf(known),
     ...(proof ? { certificate: { height: proof.height, time: proof.timestamp, round: proof.round, signers: signersText(proof.set, proof.signers) } } : {}),
     receipts: receipts.map(predicateOf).map(listed),
   };
@@ -140,9 +148,10 @@ function exceptionRows(verdict: Explanation['verdict']): [string, string][] {
 }
 
 /** What has happened since it was let in. */
-function laterRows({ enforcement, laterRefusal: later }: Explanation): [string, string][] {
+function laterRows({ enforcement, preemption, laterRefusal: later }: Explanation): [string, string][] {
   const rows: [string, string][] = [];
   if (enforcement) rows.push(['enforced', `${enforcement.reason} (block ${enforcement.height})`]);
+  if (preemption) rows.push(['preempted', `${preemption.reason} (block ${preemption.height})`]);
   if (later) rows.push(['later verdict', `${later.decision}, ${later.light} (${later.operation}${later.operation === 'CREATE' ? ' of another pod of this name' : ''}, block ${later.height}): ${later.reason}`]);
   return rows;
 }

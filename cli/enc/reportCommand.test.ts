@@ -40,7 +40,7 @@ describe('kubectl enc report', () => {
     ['the time before the first receipt', ['--to', '2026-02-01'], []],
     ['a time without a receipt', ['--from', '2026-03-02T13:00:00Z', '--to', '2026-03-03T11:00Z'], []],
   ])('of %s has its receipts, and the proof that these are all', async (_, period, blocks) => {
-    const { exitCode, out } = await report(...period);
+    const { exitCode, out, text } = await report(...period);
     expect(exitCode).toBe(0);
     expect(readdirSync(out).toSorted()).toEqual(['assessment-results.json', 'history.json', 'receipts', 'report.html']);
     expect(readdirSync(path.join(out, 'receipts'))).toHaveLength(blocks.length);
@@ -52,6 +52,8 @@ describe('kubectl enc report', () => {
     const trusted = path.join(temporaryFolder({ 'genesis.json': genesis }), 'genesis.json');
     expect(await runEnc(addReportCommand, ['report', '--offline', path.join(out, 'history.json'), '--genesis', trusted, ...command.split(' ')])).toMatchObject({ exitCode: 0 });
     expect(page).toContain(`${blocks.length} receipts of namespace shop`);
+    expect(text).toContain(`worked out from all ${blocks.length} receipts of namespace shop`);
+    expect(text.includes('these statements say nothing')).toBe(blocks.length === 0);
   });
 
   it.each<[string[], { from: number; to: number }]>([
@@ -75,6 +77,7 @@ describe('kubectl enc report', () => {
     expect(await again('genesis.json', ...command.split(' '))).toEqual({ exitCode: 0, text: expect.stringMatching(/worked out from all 1 receipts of namespace shop from 2026-03-02T00:00:00.000Z to 2026-03-03T00:00:00.000Z/) as string });
     expect((await again('genesis.json', ...command.split(' '))).text.split('\n\n')[0]).toBe(statements);
     expect(await again('genesis.json', '--from', '2026-03-01')).toEqual({ exitCode: 1, text: expect.stringMatching(/^not proved: .* holds all receipts after 2026-03-01T12:00:00.000Z and before 2026-03-03T12:00:00.000Z/) as string });
+    expect(await again('genesis.json', '--agreement', 'pay')).toMatchObject({ exitCode: 0 });
     expect(await again('others.json')).toEqual({ exitCode: 1, text: expect.stringMatching(/^not proved: .*the trusted set is/) as string });
     expect(await again('genesis.json', '--in', 'shop')).toEqual({ exitCode: 2, text: expect.stringMatching(/says itself of which tenant/) as string });
   });

@@ -7,7 +7,7 @@ import { namespaceScope } from '../../receipts/history.js';
 import { complianceFindings, type AgreementTerms, type Finding } from '../../receipts/report/findings.js';
 import { htmlReport } from '../../receipts/report/html.js';
 import { oscalReport } from '../../receipts/report/oscal.js';
-import { HISTORY_FILE, receiptFile, type ReportHeader } from '../../receipts/report/reportHeader.js';
+import { HISTORY_FILE, NOT_SHOWN, receiptFile, type ReportHeader } from '../../receipts/report/reportHeader.js';
 import type { SavedHistory } from '../../receipts/verify/verifySavedHistory.js';
 import { CliError } from '../bpci/cliError.js';
 import { utcTime } from '../bpci/flags.js';
@@ -53,20 +53,25 @@ const isAsked = (flags: Flags): flags is Asked => flags.in !== undefined;
 const NAMESPACE_SCOPE = namespaceScope('');
 const linesOf = (findings: readonly Finding[]): string[] => findings.map(({ state, title, reason }) => `${state.padEnd(14)} ${oneLine(`${title}: ${reason}`)}`);
 
+function basisOf({ namespace, from, to, receipts }: Pick<ReportHeader, 'namespace' | 'from' | 'to' | 'receipts'>): string {
+  const basis = `worked out from all ${receipts} receipts of namespace ${namespace} ${from === 0 ? '' : `from ${timeOf(from)} `}to ${timeOf(to)}`;
+  return receipts === 0 ? `${basis}: nothing is known to have happened, so these statements say nothing` : basis;
+}
+
 /** Nothing against a policy is in no receipts at all either: a misspelt name, or a namespace that nobody enforces, would get a clean report. */
 const isEnforced = ({ parts }: SavedHistory): boolean => parts[0]!.value !== null;
 
 /** Whoever wrote a report can write anything into it. What its receipts show follows from them, so nobody has to believe it. Throws CliError. */
 function workedOutAgain(flags: Flags, file: string): string {
-  if ([flags.in, flags.agreement, flags.out].some((flag) => flag !== undefined)) throw new CliError('report: history.json says itself of which tenant it is; give --offline without --in, --agreement and --out');
+  if ([flags.in, flags.out].some((flag) => flag !== undefined)) throw new CliError('report: history.json says itself of which tenant it is; give --offline without --in and --out');
   const { statements, saved } = readHistory(flags, file);
   if (!saved.scope.startsWith(NAMESPACE_SCOPE)) throw new CliError(`--offline ${inputName(file)}: it is of ${saved.scope}, not of a tenant's namespace`);
   const namespace = saved.scope.slice(NAMESPACE_SCOPE.length);
   if (!isEnforced(saved)) throw new CliError(`--offline ${inputName(file)}: the chain has no receipt of namespace ${namespace}, so there is nothing to report on; is it the tenant's, and is it enforced?`);
   const { from, to } = provedPeriod(flags, saved, file);
   const receipts = statements.map(({ predicate }) => predicate).filter(({ timestamp }) => timestamp >= from && timestamp < to);
-  const period = `${from === 0 ? '' : `from ${timeOf(from)} `}to ${timeOf(to)}`;
-  return [...linesOf(complianceFindings(receipts)), '', `worked out from all ${receipts.length} receipts of namespace ${namespace} ${period}; which policies an agreement requires is not in them`].join('\n');
+  const findings = complianceFindings(receipts, flags.agreement === undefined ? undefined : { name: flags.agreement, requiredPolicies: [] });
+  return [...linesOf(findings), '', NOT_SHOWN, `${basisOf({ namespace, from, to, receipts: receipts.length })}; which policies an agreement requires is not in them`].join('\n');
 }
 
 /** That was asked for, or all that the history covers. Throws CliError. */
@@ -116,7 +121,7 @@ async function writeReport(chain: OpenChain, { in: namespace, agreement, from = 
   await saveReceipts(chain, ids, out);
   writeFileSync(path.join(out, 'assessment-results.json'), `${JSON.stringify(oscalReport(header, findings), null, 2)}\n`);
   writeFileSync(path.join(out, 'report.html'), htmlReport(header, findings));
-  return [...linesOf(findings), '', `${ids.size} receipts, ${HISTORY_FILE}, report.html and assessment-results.json (OSCAL) are in ${out}`].join('\n');
+  return [...linesOf(findings), '', NOT_SHOWN, basisOf({ ...header, from }), `${ids.size} receipts, ${HISTORY_FILE}, report.html and assessment-results.json (OSCAL) are in ${out}`].join('\n');
 }
 
 /** No others than the period's: who gets their proof sees no more receipts than the report is about, and a long history does not reach back to all that came before. */

@@ -11,6 +11,8 @@ export interface AgreementTerms {
   regulations: string[];
 }
 
+type Asked = Pick<AgreementTerms, 'name' | 'requiredPolicies'>;
+
 export interface Finding {
   /** Stable, of letters, digits and dashes. */
   id: string;
@@ -64,6 +66,8 @@ function isUntold(predicate: ReceiptPredicate): boolean {
   return isVerdict(predicate) && predicate.outcome === 'allowed' && (violations === undefined || violationsLeftOut !== undefined);
 }
 const count = (some: readonly unknown[], one: string, many = `${one}s`) => `${some.length} ${some.length === 1 ? one : many}`;
+/** A move leaves two receipts. */
+const podsOf = (some: readonly ReceiptPredicate[]) => [...new Set(some.map(({ object }) => `${object?.name}/${object?.uid}`))];
 const unique = (texts: readonly string[]) => [...new Set(texts.map((text) => text.replaceAll(/\s+/g, ' ').trim()).filter((text) => text !== ''))].sort();
 
 /** Of a pod that runs: what was done about it, and by which policy. */
@@ -91,7 +95,7 @@ function admission(predicates: readonly ReceiptPredicate[]): Finding {
     reason:
       (past.length === 0
         ? `${count(verdicts, 'pod')} asked for, ${refused.length} refused; none was found running without a certified decision`
-        : `${count(past, 'pod was', 'pods were')} found running without a certified decision`) + found,
+        : `${count(podsOf(past), 'pod was', 'pods were')} found running without a certified decision`) + found,
     regulations: [],
     evidence: inOrder([...verdicts, ...wrong, ...past]),
   };
@@ -102,7 +106,7 @@ function placement(predicates: readonly ReceiptPredicate[]): Finding {
   const bindings = predicates.filter((predicate) => isVerdict(predicate) && predicate.object?.kind === 'Binding');
   const refused = bindings.filter(({ outcome }) => outcome === 'refused');
   const past = uncertified(predicates);
-  const found = past.length === 0 ? '' : `; ${count(past, 'pod was', 'pods were')} found on a node that nobody decided on`;
+  const found = past.length === 0 ? '' : `; ${count(podsOf(past), 'pod was', 'pods were')} found on a node that nobody decided on`;
   return {
     id: 'certified-placement',
     title: 'Every pod was bound to the node that the validators computed for it, and to no other',
@@ -140,7 +144,7 @@ function verdictsAgainst(predicates: readonly ReceiptPredicate[]): Map<string, A
 
 function keptReason({ refused, allowed }: Against, remedied: readonly ReceiptPredicate[], untold: readonly ReceiptPredicate[]): string {
   const broken = [
-    ...(remedied.length > 0 ? [`${count(remedied, 'running pod was', 'running pods were')} found against it and dealt with`] : []),
+    ...(remedied.length > 0 ? [`${count(podsOf(remedied), 'running pod was', 'running pods were')} found against it and dealt with`] : []),
     ...(allowed.length > 0 ? [`${count(allowed, 'request')} against it let through, for it only warned`] : []),
     ...(untold.length > 0 ? [`${count(untold, 'request')} let through that may be against it, for the receipts have no room for all violations`] : []),
   ];
@@ -153,7 +157,7 @@ const excepted = (predicates: readonly ReceiptPredicate[]) => predicates.filter(
 const DEFAULT_KEPT = 'Where no TrafficRule matched, Confidential and Restricted data stayed in its region, and all data with those who are cleared for it';
 
 /** By policy, rule or agreement: those that a verdict named, those that acted on what ran, those that the agreement requires. */
-function policies(predicates: readonly ReceiptPredicate[], agreement: AgreementTerms | undefined): Finding[] {
+function policies(predicates: readonly ReceiptPredicate[], agreement: Asked | undefined): Finding[] {
   const verdicts = verdictsAgainst(predicates);
   const cutShort = predicates.filter(isUntold);
   const acted = enforced(predicates).filter(({ policy }) => policy !== 'NotCertified');
@@ -179,7 +183,7 @@ function policies(predicates: readonly ReceiptPredicate[], agreement: AgreementT
 }
 
 /** Whoever makes a report names the agreement. None where no receipt tells: no pod was let in, or before protocol version 2. */
-function underAgreement(predicates: readonly ReceiptPredicate[], agreement: AgreementTerms | undefined): Finding[] {
+function underAgreement(predicates: readonly ReceiptPredicate[], agreement: Asked | undefined): Finding[] {
   const telling = predicates.filter((predicate) => asksForPod(predicate) && detailsOf(predicate).agreements);
   if (agreement === undefined || telling.length === 0) return [];
   const under = telling.filter((predicate) => detailsOf(predicate).agreements!.includes(agreement.name));
@@ -215,7 +219,7 @@ function exceptions(predicates: readonly ReceiptPredicate[]): Finding[] {
 const inOrder = (some: readonly ReceiptPredicate[]): ReceiptPredicate[] => [...new Set(some)].sort((a, b) => a.blockHeight - b.blockHeight || a.index - b.index);
 
 /** `all` = all receipts of the tenant's namespace in the period, which the caller has proved to be all (verifyHistory). */
-export function complianceFindings(all: readonly ReceiptPredicate[], agreement?: AgreementTerms): Finding[] {
+export function complianceFindings(all: readonly ReceiptPredicate[], agreement?: Asked): Finding[] {
   // What an account sent that has no right to it is no request of the tenant's.
   const predicates = all.filter(({ code }) => code !== 'NotPermitted');
   return [...underAgreement(predicates, agreement), admission(predicates), placement(predicates), ...policies(predicates, agreement), ...exceptions(predicates)];

@@ -34,7 +34,7 @@ export function htmlReport(header: ReportHeader, findings: readonly Finding[]): 
 <html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width"><title>${title}</title><style>${STYLE}</style></head><body>
 <h1>${title}</h1>
 <p>From ${isoTime(from)} to ${isoTime(to)}: ${receipts} receipts of namespace ${escapeHtml(namespace)}, which the ledger's state as of block ${height} of chain ${escapeHtml(chainId)}
-(<code>${headerHash}</code>) proves to be all. Both can be checked without any server: <code>kubectl enc report --offline ${HISTORY_FILE} --genesis genesis.json --from ${isoTime(from)} --to ${isoTime(to)}</code> works these statements out again from the list, once it has found that whole,
+(<code>${headerHash}</code>) proves to be all. Both can be checked without any server: <code>kubectl enc report --offline ${HISTORY_FILE} --genesis genesis.json --from ${isoTime(from)} --to ${isoTime(to)}${agreement ? ` --agreement ${escapeHtml(agreement.name)}` : ''}</code> works these statements out again from the list, once it has found that whole,
 <code>kubectl enc verify --offline receipts/ID.json --genesis genesis.json</code> for each receipt.
 ${NOT_SHOWN}</p>
 ${under}

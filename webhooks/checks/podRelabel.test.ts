@@ -4,6 +4,8 @@ import type { BisoRule } from '../../api/index.js';
 import { LABELS } from '../../api/labels.js';
 import { admissionFacts } from '../../chain/ledger/admission/admissionShapes.js';
 import { stateKeys } from '../../chain/types.js';
+import { evaluate } from '../../policy/evaluate.js';
+import type { AdmissionFacts } from '../../policy/types.js';
 import { aNode, aPolicy, aRule, someFacts } from '../../policy/testing/builders.js';
 import { policySet, testContext, testPod, testRequest } from '../testing/samples.js';
 import { ScriptedChain } from '../testing/scriptedChain.js';
@@ -14,7 +16,7 @@ const vetted = aRule({ name: 'vetted', match: { podSelector: { matchLabels: { ti
 const PAYMENTS = { tier: 'payments' };
 
 describe.each([['the pod', checkPod], ['its status', checkPodStatus]])('labels that are changed through %s', (_, check) => {
-  function relabel(from: Labels, to: Labels, { image = 'demo:1', violationAction = 'reject_workload' as 'reject_workload' | 'terminate_connection', byOperator = false, admitted = false, broken = 0 } = {}) {
+  function relabel(from: Labels, to: Labels, { image = 'demo:1', violationAction = 'reject_workload' as 'reject_workload' | 'terminate_connection' | 'audit', byOperator = false, admitted = false, broken = 0 } = {}) {
     const others = Array.from({ length: broken }, (_unused, i) => aPolicy(`later-${i}`, { violationAction: 'reject_workload', rules: [aRule({ requirement: { expression: 'false' } })] }));
     const context = testContext(new ScriptedChain(policySet({ policies: [...others, aPolicy('registries', { violationAction, rules: [vetted] })] })));
     if (admitted) context.client.records.set(stateKeys.admission('pod-uid'), { facts: someFacts({ pod: { images: [image] } }) });
@@ -26,6 +28,12 @@ describe.each([['the pod', checkPod], ['its status', checkPodStatus]])('labels t
     const facts = await relabel({}, PAYMENTS);
     expect(facts!.guards).toContainEqual(expect.objectContaining({ kind: 'BisoPolicy', name: 'registries', rule: 'vetted', clause: vetted.clause.text }));
     expect(() => admissionFacts(facts, 'facts')).not.toThrow();
+  });
+
+  it('are told of, for a receipt, where the rule only audits', async () => {
+    const facts = await relabel({}, PAYMENTS, { violationAction: 'audit' });
+    expect(facts!.guards).toContainEqual(expect.objectContaining({ kind: 'BisoPolicy', name: 'registries', action: 'audit' }));
+    expect(evaluate(policySet(), admissionFacts(facts, 'facts') as AdmissionFacts).decision).toBe(check === checkPod ? 'allow' : 'refuse');
   });
 
   it('are judged with the data that the pod was admitted with, and without a verdict not at all, when its Workload is gone', async () => {

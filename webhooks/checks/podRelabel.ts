@@ -1,4 +1,4 @@
-// Rules that refuse are not enforced on what runs: a pod that they would refuse with its new labels, or keep off its node, must not get them later.
+// Rules that refuse are not enforced on what runs: a pod that they would refuse with its new labels, or keep off its node, must not get them later. What only audits is told, with a receipt.
 import { isDeepStrictEqual } from 'node:util';
 import { compilePolicySet, type CompiledBisoRule } from '../../policy/compiledPolicySet.js';
 import { evaluate, MAX_LISTED, pinnedTo } from '../../policy/evaluate.js';
@@ -32,12 +32,12 @@ async function admittedAs(request: AdmissionRequest, context: CheckContext): Pro
 }
 
 /** `facts` have the new labels. */
-function newRefusals(set: PolicySet, facts: AdmissionFacts, before: Labels, node: NodeFacts | undefined): Violation[] {
+function newViolations(set: PolicySet, facts: AdmissionFacts, before: Labels, node: NodeFacts | undefined): Violation[] {
   const pod = (node ? pinnedTo(node.region, facts) : facts).pod!;
-  const refusals = (labels: Labels) =>
-    evaluate(set, { ...facts, pod: { ...pod, labels } }, { whole: true, ...(node ? { node } : {}) }).violations.filter(({ kind, action }) => kind === 'BisoPolicy' && action === 'reject_workload');
-  const known = refusals(before);
-  return refusals(pod.labels).filter(({ name, rule }) => !known.some((one) => one.name === name && one.rule === rule)).slice(0, MAX_LISTED);
+  const violations = (labels: Labels) =>
+    evaluate(set, { ...facts, pod: { ...pod, labels } }, { whole: true, ...(node ? { node } : {}) }).violations.filter(({ kind, action }) => kind === 'BisoPolicy' && (action === 'reject_workload' || action === 'audit'));
+  const known = violations(before);
+  return violations(pod.labels).filter(({ name, rule }) => !known.some((one) => one.name === name && one.rule === rule));
 }
 
 /** A pod is placed by the labels that it was admitted with: until then, none may bring it under a rule about where it runs. */
@@ -65,10 +65,11 @@ export async function relabelGuards(request: AdmissionRequest, context: CheckCon
   if (!pod || !admitted.data) return guards;
   const facts = factsOf(request, context, { ...admitted, ...enforcement, time: context.now(), object: podObjectOf(request), pod: { ...pod, labels: after } });
   const node = await nodeOf(podOf(request), context);
-  return refusedThere(context.client.policySet(), facts, Object.keys(before).length > PAST_ADMISSION ? pod.labels : before, node);
+  return againstThere(context.client.policySet(), facts, Object.keys(before).length > PAST_ADMISSION ? pod.labels : before, node);
 }
 
-function refusedThere(set: PolicySet, facts: AdmissionFacts, before: Labels, node: NodeFacts | undefined): Violation[] {
-  const refusals = newRefusals(set, facts, before, node);
-  return node || refusals.length > 0 ? refusals : undecided(set, facts, before);
+function againstThere(set: PolicySet, facts: AdmissionFacts, before: Labels, node: NodeFacts | undefined): Violation[] {
+  const found = newViolations(set, facts, before, node);
+  const refusals = found.filter(({ action }) => action !== 'audit');
+  return [...(node || refusals.length > 0 ? refusals : undecided(set, facts, before)), ...found.filter(({ action }) => action === 'audit')].slice(0, MAX_LISTED);
 }
