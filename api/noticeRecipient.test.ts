@@ -19,7 +19,7 @@ it.each([
   ['https://169.254.169.254/latest/meta-data', /own machine/],
 ])('%s', (to, fault) => (fault === undefined ? expect(recipientFault(to)).toBeUndefined() : expect(recipientFault(to)).toMatch(fault)));
 
-it.each(['127.0.0.1', '0.0.0.0', '169.254.169.254', '100.100.100.200', '::1', '::', 'fe80::1', 'fd00:ec2::254', '::ffff:169.254.169.254', '::ffff:a9fe:a9fe', '64:ff9b::a9fe:a9fe', '255.255.255.255', 'nonsense'])(
+it.each(['127.0.0.1', '0.0.0.0', '169.254.169.254', '100.100.100.200', '::1', '::', 'fe80::1', 'fd00:ec2::254', 'fd20:ce::254', 'fd00:c1::a9fe:a9fe', '::ffff:169.254.169.254', '::ffff:a9fe:a9fe', '64:ff9b::a9fe:a9fe', '255.255.255.255', 'nonsense'])(
   '%s is forbidden',
   (address) => expect(isForbiddenAddress(address)).toBe(true),
 );

@@ -15,7 +15,10 @@ const SUBNETS: readonly [string, number, 'ipv4' | 'ipv6'][] = [
   ['::', 127, 'ipv6'],
   ['fe80::', 10, 'ipv6'],
   ['ff00::', 8, 'ipv6'],
+  // Metadata of AWS, Google Cloud and Oracle Cloud.
   ['fd00:ec2::', 64, 'ipv6'],
+  ['fd20:ce::254', 128, 'ipv6'],
+  ['fd00:c1::a9fe:a9fe', 128, 'ipv6'],
   // NAT64 of loopback and link-local addresses.
   ['64:ff9b::7f00:0', 104, 'ipv6'],
   ['64:ff9b::a9fe:0', 112, 'ipv6'],

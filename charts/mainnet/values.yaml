@@ -227,8 +227,8 @@ networkPolicies:
   # Nothing but the links that are named goes in or out. They need a CNI that enforces them; Cilium needs policyCIDRMatchMode: nodes to let the API server through.
   enabled: true
   apiServer:
-    # From where the API server calls the webhooks and where it is reached. These let everybody call: name your control plane.
-    cidrs: [0.0.0.0/0, '::/0']
+    # From where the API server calls the webhooks and where it is reached. These let everybody call (to kube-router, ::/0 is without fc00::/8): name your control plane.
+    cidrs: [0.0.0.0/0, '::/0', 'fc00::/7']
     # On which it listens itself, whatever the port of its Service is: 8443 on minikube, 16443 on MicroK8s.
     ports: [443, 6443, 8443, 16443]
   # Labels of the namespaces from which metrics may be read. Empty: { kubernetes.io/metadata.name: monitoring }.

@@ -311,7 +311,9 @@ describe('a mainnet that helm installed', () => {
     const before = hash();
     await mainnet.chart.uninstall();
     await must(mainnet.kubectl, ['delete', 'pvc', '--all', '-n', NAMESPACE, '--timeout=100s']);
-    const { nodeAgent: _, ...values } = mainnet.chart.values;
+    const { nodeAgent: _, networkPolicies, ...rest } = mainnet.chart.values;
+    // The chart's own, where the API server has its usual ports.
+    const values = { ...rest, ...(mainnet.cluster.apiServer ? { networkPolicies } : {}) };
     const ms = await untilFirstBlock(mainnet, () => mainnet.chart.install({ ...values, image: PRESENT_IMAGE }));
     console.log(`    helm install to a first certified block: ${seconds(ms)}`);
     expect(hash()).not.toBe(before);

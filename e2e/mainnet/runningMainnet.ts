@@ -131,9 +131,9 @@ async function valuesFor(kubectl: Kubectl, cluster: Cluster, layout: Layout): Pr
 }
 
 /** For the chart's NetworkPolicies; ports but the chart's own only where they are known to be others. */
-function apiServerOf({ apiServer }: Cluster, controlPlane: readonly string[], service: string): { cidrs: string[]; ports?: number[] } {
+function apiServerOf({ apiServer }: Cluster, controlPlane: readonly string[], service: string): { cidrs?: string[]; ports?: number[] } {
   if (apiServer !== undefined) return { cidrs: [...apiServer.cidrs, service], ports: [443, apiServer.port] };
-  return { cidrs: controlPlane.length > 0 ? [...controlPlane, service] : ['0.0.0.0/0', '::/0'] };
+  return controlPlane.length > 0 ? { cidrs: [...controlPlane, service] } : {};
 }
 
 const firstBlock = (layout: Layout) =>

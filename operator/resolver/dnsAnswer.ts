@@ -36,7 +36,8 @@ export function serviceOf(name: string): string | undefined {
 }
 
 const ADDRESSES = 'ip/';
-const addressName = ({ host }: Place) => `${host.replaceAll(/[.:]/g, '-')}.ip.${ZONE}`;
+/** No label begins or ends with a hyphen (RFC 1123, 2.1). */
+const addressName = ({ host }: Place) => `${host.replace(/^:/, '0:').replace(/:$/, ':0').replaceAll(/[.:]/g, '-')}.ip.${ZONE}`;
 /** What SRV's targets are the names of, as Kubernetes' DNS answers for pods. */
 function addressIn(serviceId: string): Place | undefined {
   if (!serviceId.startsWith(ADDRESSES)) return undefined;

@@ -46,6 +46,11 @@ describe('DNS', () => {
       { type: 'SRV', data: { weight: 250, port: 8080 } },
     ]);
   });
+  it('names an address that ends in :: as a host may be called', () => {
+    const target = '2001-db8-a--0.ip.svc.enc.local';
+    expect(answer(question('SRV', 'api.payments.svc.enc.local'), decided({ 'http://[2001:db8:a::]:8080': 1_000 })).answers).toMatchObject([{ data: { target } }]);
+    expect(answer(question('AAAA', target)).answers).toMatchObject([{ data: '2001:db8:a::0' }]);
+  });
   it('knows the names that it gives to the targets of SRV', () => {
     expect(answer(question('A', '10-0-0-1.ip.svc.enc.local')).answers).toMatchObject([{ type: 'A', data: '10.0.0.1' }]);
     expect(answer(question('AAAA', 'fd00--1.ip.svc.enc.local')).answers).toMatchObject([{ type: 'AAAA', data: 'fd00::1' }]);

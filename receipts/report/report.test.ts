@@ -117,3 +117,8 @@ describe('htmlReport', () => {
     expect(page).not.toMatch(/<script|<img|\u202e/);
   });
 });
+
+it('counts a pod once, though its move leaves two receipts', () => {
+  const [begun, ended, other] = ['a', 'a', 'b'].map((uid, index) => ({ ...moved, index, object: { kind: 'Pod', namespace: 'shop', name: 'cart-0', uid } }));
+  expect(complianceFindings([begun!, ended!, other!]).at(-1)).toMatchObject({ reason: expect.stringMatching(/^2 running pods were found/) as string, evidence: { length: 3 } });
+});

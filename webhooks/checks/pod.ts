@@ -100,7 +100,7 @@ export const checkPodStatus: Check = async (request, context) => {
   if (!enforcement) return anywhere.length > 0 ? podOutside(request, context, anywhere) : null;
   const message = `status of pod ${request.namespace}/${request.name}, and nothing but that, is written by its kubelet and the control plane, not by ${request.user}`;
   const byHand = guard('StatusEditedByHand', message, 'leave the status alone; it follows what the node reports');
-  return factsOf(request, context, { ...enforcement, object: podObjectOf(request), guards: [byHand, ...changed] });
+  return factsOf(request, context, { ...enforcement, object: podObjectOf(request), guards: isTheirs && changed.every(({ action }) => action === 'audit') ? changed : [byHand, ...changed] });
 };
 
 export const checkEphemeralContainers: Check = async (request, context) => {

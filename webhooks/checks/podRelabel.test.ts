@@ -33,7 +33,7 @@ describe.each([['the pod', checkPod], ['its status', checkPodStatus]])('labels t
   it('are told of, for a receipt, where the rule only audits', async () => {
     const facts = await relabel({}, PAYMENTS, { violationAction: 'audit' });
     expect(facts!.guards).toContainEqual(expect.objectContaining({ kind: 'BisoPolicy', name: 'registries', action: 'audit' }));
-    expect(evaluate(policySet(), admissionFacts(facts, 'facts') as AdmissionFacts).decision).toBe(check === checkPod ? 'allow' : 'refuse');
+    expect(evaluate(policySet(), admissionFacts(facts, 'facts') as AdmissionFacts).decision).toBe('allow');
   });
 
   it('are judged with the data that the pod was admitted with, and without a verdict not at all, when its Workload is gone', async () => {

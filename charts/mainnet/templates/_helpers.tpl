@@ -45,9 +45,10 @@ app.kubernetes.io/component: {{ .component }}
 {{- join "," $urls -}}
 {{- end }}
 
-{{/* Of a validator outside: the addresses at which it may be. */}}
+{{/* Of a validator outside: the addresses at which it may be. To kube-router, ::/0 is without fc00::/8. */}}
 {{- define "mainnet.anywhere" -}}
 - ipBlock: { cidr: 0.0.0.0/0 }
+- ipBlock: { cidr: 'fc00::/7' }
 - ipBlock: { cidr: '::/0' }
 {{- end }}
 

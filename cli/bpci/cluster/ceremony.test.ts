@@ -1,7 +1,7 @@
 // The ceremony's rules: whose identity is believed, which genesis comes of them, and which genesis a member takes.
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -230,4 +230,15 @@ describe('settings', () => {
     ['a threshold below two thirds', { finalityThreshold: 50 }, /finalityThreshold/],
     ['a hash that is none', { agreementHash: 'ab' }, /agreementHash/],
   ])('with %s are refused by name', (_, change, why) => expect(() => parseSettings({ ...settings, ...change }, 'values')).toThrow(why));
+});
+
+it('keeps the keys of a restored volume, and makes them private again', async () => {
+  const home = path.join(folder, 'restored');
+  const { identity } = await openHome(home, 'account', 'operator-0', settings);
+  mkdirSync(path.join(home, 'node-keys'));
+  const files = ['account.key', 'node-keys/eu-1.key'].map((name) => path.join(home, name));
+  writeFileSync(files[1]!, 'of a node');
+  for (const file of files) chmodSync(file, 0o660);
+  expect((await openHome(home, 'account', 'operator-0', settings)).identity).toEqual(identity);
+  expect([...files.map((file) => statSync(file).mode & 0o777), readFileSync(files[1]!, 'utf8')]).toEqual([0o600, 0o600, 'of a node']);
 });

@@ -1,5 +1,5 @@
 // The home of one pod of the mainnet, on its own volume: its key, made once and never shown, the genesis that it found itself in, and a validator's node.json.
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { EVERYWHERE } from '../../../api/listen.js';
 import { generateEd25519, type Ed25519KeyPair } from '../../../crypto/ed25519.js';
@@ -20,6 +20,8 @@ import type { ClusterSettings } from './settings.js';
 export type MemberKind = 'validator' | 'account';
 /** An empty file in the home of a validator whose name another key had in the set. */
 const NAME_TAKEN = 'name-taken';
+/** Where the chart has the node agent keep its nodes' keys. */
+const NODE_KEYS = 'node-keys';
 
 export interface Home {
   name: string;
@@ -32,6 +34,7 @@ export interface Home {
 
 export async function openHome(directory: string, kind: MemberKind, name: string, settings: ClusterSettings): Promise<Home> {
   await makeDirectory(disk, directory);
+  for (const folder of [directory, path.join(directory, NODE_KEYS)].filter((one) => existsSync(one))) await keepKeysPrivate(folder);
   const member = kind === 'validator' ? await validatorHome(directory, name, settings) : await accountHome(directory, name, settings);
   const file = homeFiles(directory).genesis;
   const keep = async (genesis: Genesis) => {
@@ -47,6 +50,12 @@ export async function openHome(directory: string, kind: MemberKind, name: string
       return said;
     },
   };
+}
+
+/** The kubelet opens all files of a restored volume to the pod's group (fsGroup), and the image has no chmod. Written anew, for they may be another user's. */
+async function keepKeysPrivate(folder: string): Promise<void> {
+  const keys = readdirSync(folder).filter((name) => name.endsWith('.key')).map((name) => path.join(folder, name));
+  for (const file of keys) if ((statSync(file).mode & 0o077) !== 0) await replaceFile(disk, file, readFileSync(file));
 }
 
 type Member = Pick<Home, 'identity' | 'accept'>;
