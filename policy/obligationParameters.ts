@@ -1,7 +1,6 @@
 // Names of obligations' parameters that mean nothing here, or that the validators cannot read: for whoever tests or applies a TrafficRule.
 import type { FieldError } from '../api/fieldError.js';
 import type { Resource, TrafficObligation, TrafficRule, TrafficRuleSpec } from '../api/index.js';
-import { recipientFault } from '../api/noticeRecipient.js';
 import { schemaErrors } from '../api/validate/schemaErrors.js';
 import { validateResource } from '../api/validate/validateResource.js';
 import { PARAMETERS } from '../api/validate/validateTrafficRule.js';
@@ -18,13 +17,14 @@ export const unknownParameters = (spec: TrafficRuleSpec): string[] =>
     .filter(({ type, name }) => !knownOf(type).includes(name))
     .map(({ type, name, path }) => `${path}: nothing here reads ${JSON.stringify(name).slice(0, 100)}; ${type} has ${knownOf(type).join(', ')}. Correct the name, unless it is meant for a service mesh`);
 
-/** With / or # in it, a password makes what is no URL. An e-mail address has none. */
-const hasPassword = (to = ''): boolean => recipientFault(to) !== undefined && /^(?!mailto:)[^@]*:[^@]*@/.test(to);
+/** Not by parsing: with / or # in its password it is no URL, or one of another host. A port and an e-mail address are none. */
+const WITH_PASSWORD = [/^\w+:\/\/[^/?#]*@/, /^\w+:\/\/[^/?#@:[]*:(?!\d+[/?#])[^@]*@/, /^(?!mailto:)\w+:[^/@]+@/i];
+const hasPassword = (to = ''): boolean => WITH_PASSWORD.some((form) => form.test(to.trim()));
 
 /** Refused, where other faults of a recipient are warned of: the rule would take it to the chain. */
 const passwordErrors = ({ obligations = [] }: TrafficRuleSpec): FieldError[] =>
   obligations.flatMap(({ parameters: { to } = {} }, index) =>
-    hasPassword(to) ? [{ path: `spec.obligations[${index}].parameters.to`, value: `…${to!.slice(to!.lastIndexOf('@'))}`, message: 'has a user or password in it, which everybody could read', cure: 'leave them out' }] : []);
+    hasPassword(to) ? [{ path: `spec.obligations[${index}].parameters.to`, value: '…', message: 'has a user or password in it, which everybody could read', cure: 'leave them out' }] : []);
 
 /** validateResource, which throws on a parameter that is named as a member of every object, and has to go on so for old blocks. */
 export function validateApplied(resource: Resource, old?: Resource): FieldError[] {

@@ -75,7 +75,7 @@ rules:
     verbs: [list, watch, create, patch, delete]
   - apiGroups: [wgpolicyk8s.io]
     resources: [policyreports]
-    verbs: [list, create, patch]
+    verbs: [list, create, patch, delete]
   # Who serves a Service, as the chain decided.
   - apiGroups: ['']
     resources: [services]

@@ -82,3 +82,10 @@ describe.each<[string, Partial<BisoRule>]>([
   it('are no new question on one where it would', async () => expect(await refusing('eu-1')).toBeUndefined());
   it('wait until it has a node', async () => expect(await refusing()).toEqual(['NotPlacedYet']));
 });
+
+it('refuses labels on which a rule that only audits cannot be evaluated, though the pod was against it before', async () => {
+  const context = testContext(new ScriptedChain(policySet({ policies: [aPolicy('teams', { violationAction: 'audit', rules: [aRule({ requirement: { expression: 'pod.labels["team"] == "a"' } })] })] })));
+  const pod = (labels: Labels) => testPod({ metadata: { uid: 'pod-uid', labels: { ...testPod().metadata!.labels, ...labels } } });
+  const facts = await checkPod(testRequest({ operation: 'UPDATE', oldObject: pod({ team: 'b' }), object: pod({}) }), context);
+  expect(facts?.guards).toMatchObject([{ name: 'teams', action: 'reject_workload' }]);
+});

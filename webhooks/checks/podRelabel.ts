@@ -37,7 +37,8 @@ function newViolations(set: PolicySet, facts: AdmissionFacts, before: Labels, no
   const violations = (labels: Labels) =>
     evaluate(set, { ...facts, pod: { ...pod, labels } }, { whole: true, ...(node ? { node } : {}) }).violations.filter(({ kind, action }) => kind === 'BisoPolicy' && (action === 'reject_workload' || action === 'audit'));
   const known = violations(before);
-  return violations(pod.labels).filter(({ name, rule }) => !known.some((one) => one.name === name && one.rule === rule));
+  // A rule that only audits refuses where it cannot be evaluated, also a pod that it has warned of.
+  return violations(pod.labels).filter(({ name, rule, action }) => !known.some((one) => one.name === name && one.rule === rule && (one.action === action || action === 'audit')));
 }
 
 /** A pod is placed by the labels that it was admitted with: until then, none may bring it under a rule about where it runs. */

@@ -341,9 +341,13 @@ describe('what goes to the chain of a refusal has no password', () => {
     expect(JSON.stringify(facts)).not.toContain('hunter2');
   });
 
-  it.each(['https://me:hunter2', 'https://hunter2', 'https://me:hunter2/9+x', 'me:hunter2'])('of a recipient of notices, as %s', async (begin) => {
-    const facts = await checkResource(resourceRequest('TrafficRule', { ...yellow, obligations: [{ type: 'notify', parameters: { to: `${begin}@bank.example/in` } }] }), testContext());
-    expect(facts?.guards).toMatchObject([{ message: expect.stringContaining('to: "…@bank.example/in" has a user or password in it') as string }]);
+  it.each(['https://hooks.example:8443/n?to=dpo@bank.example', 'http://hooks.example/n?to=dpo@bank.example', 'MAILTO:dpo@bank.example', 'dpo@bank.example', 'slack:@dpo'])('and %s is not taken for one', async (to) => {
+    expect((await checkResource(resourceRequest('TrafficRule', { ...yellow, obligations: [{ type: 'notify', parameters: { to } }] }), testContext()))?.guards).toEqual([]);
+  });
+
+  it.each(['https://me:hunter2', 'https://hunter2', 'https://me:hunter2/9+x', 'https://me:#hunter2', 'me:hunter2'])('of a recipient of notices, as %s', async (begin) => {
+    const facts = await checkResource(resourceRequest('TrafficRule', { ...yellow, obligations: [{ type: 'notify', parameters: { to: `${begin}@bank.example/hunter2` } }] }), testContext());
+    expect(facts?.guards).toMatchObject([{ message: expect.stringContaining('to: "…" has a user or password in it') as string }]);
     expect(JSON.stringify(facts)).not.toContain('hunter2');
   });
 });
