@@ -1,4 +1,6 @@
 // Controllers of Kubernetes that make pods: the chain knows only the pods, and the cluster which these are.
+import type { LabelSelector } from '../../api/index.js';
+import { selectorText } from '../../policy/labelSelector.js';
 import { CliError } from '../bpci/cliError.js';
 import type { ClusterReader } from './clusterReader.js';
 import { nameIn, showObject, type ObjectName } from './objectKinds.js';
@@ -12,11 +14,6 @@ const CONTROLLERS: Readonly<Record<string, { api: string; words: readonly string
   CronJob: { api: 'batch/v1', words: ['cronjobs', 'cronjob', 'cj'] },
 };
 export const CONTROLLER_WORDS: readonly string[] = Object.values(CONTROLLERS).map(({ words }) => words[1]!);
-
-interface LabelSelector {
-  matchLabels?: Record<string, string>;
-  matchExpressions?: { key: string; operator: string; values?: string[] }[];
-}
 
 /** The controller that KIND/NAME or KIND.GROUP/NAME means; undefined when it is another kind. Throws CliError when the name is none. */
 export function controllerNamed(text: string): { kind: string; name: string } | undefined {
@@ -35,13 +32,4 @@ export async function readController(cluster: ClusterReader, controller: ObjectN
   const jobs = await cluster.get<{ items: { metadata: { name: string; ownerReferences?: { uid: string }[] } }[] }>(collection('jobs'));
   const own = (jobs?.items ?? []).filter(({ metadata: { ownerReferences = [] } }) => ownerReferences.some(({ uid }) => uid === found.metadata.uid));
   return { selector: selectorText({ matchExpressions: [{ key: 'batch.kubernetes.io/job-name', operator: 'In', values: own.map(({ metadata }) => metadata.name) }] }) };
-}
-
-function selectorText({ matchLabels = {}, matchExpressions = [] }: LabelSelector): string {
-  const expressions = matchExpressions.map(({ key, operator, values = [] }) => {
-    if (operator === 'Exists') return key;
-    if (operator === 'DoesNotExist') return `!${key}`;
-    return `${key} ${operator === 'In' ? 'in' : 'notin'} (${values.join(',')})`;
-  });
-  return [...Object.entries(matchLabels).map(([key, value]) => `${key}=${value}`), ...expressions].join(',');
 }

@@ -8,9 +8,10 @@ const CONTROLLERS = ['apps/v1/ReplicaSet', 'apps/v1/StatefulSet', 'apps/v1/Daemo
 const NAME = /^(?=.{1,230}$)[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*$/;
 
 /** Of a pod without a Workload. One that is being moved names its ReplicaSet still, but not as its controller. */
-export function subjectOf({ metadata: { namespace, ownerReferences, ...own } }: Pod): Subject {
-  const { apiVersion, kind, name, uid } = ownerReferences?.find((owner) => CONTROLLERS.includes(`${owner.apiVersion}/${owner.kind}`) && NAME.test(owner.name)) ?? { ...own, apiVersion: 'v1', kind: 'Pod' };
-  return { apiVersion, kind, namespace, name, uid };
+export function subjectOf({ metadata }: Pod): Subject {
+  const owner = metadata.ownerReferences?.find(({ apiVersion, kind, name }) => CONTROLLERS.includes(`${apiVersion}/${kind}`) && NAME.test(name));
+  const { name, uid } = owner ?? metadata;
+  return { apiVersion: owner?.apiVersion ?? 'v1', kind: owner?.kind ?? 'Pod', namespace: metadata.namespace, name, uid };
 }
 
 /** namespace/kind/name. */
