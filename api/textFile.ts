@@ -6,9 +6,6 @@ export class FileFault extends Error {
   override readonly name = 'FileFault';
 }
 
-/** Where a secret of a CI is given as it is, in place of a file that holds it. Messages name the path, so this comes first. */
-export const keyInPlaceOfPath = (file: string): string | undefined => (file.includes('"privateKey"') ? 'a key was given in place of its file; write it to one with mode 600, and name that' : undefined);
-
 const WORDS: Readonly<Record<string, string>> = {
   ENOENT: 'there is no such file',
   EACCES: 'this user may not read it',

@@ -1,7 +1,7 @@
-// Key files: JSON {publicKey, privateKey} that only their owner may read; Ed25519 for accounts, BLS for nodes.
+// Key files: JSON {publicKey, privateKey} that only their owner may read; Ed25519 for accounts, BLS for nodes, one of each for validators.
 import { closeSync, fchmodSync, fsyncSync, openSync, statSync, writeSync, type Stats } from 'node:fs';
 import { randomBytes } from 'node:crypto';
-import { FileFault, keyInPlaceOfPath, readFault, readTextFile, writeFault } from '../../api/textFile.js';
+import { FileFault, readFault, readTextFile, writeFault } from '../../api/textFile.js';
 import { bls } from '../../crypto/bls.js';
 import { ed25519FromSeed } from '../../crypto/ed25519.js';
 import { hex, object, ShapeError, type Shape } from '../../receipts/shape.js';
@@ -17,10 +17,17 @@ export interface NodeKey {
   publicKey: string;
   privateKey: string;
 }
+/** Ed25519 signs its messages and is its account; BLS seals its commits. */
+export interface ValidatorKeys {
+  ed25519: AccountKey;
+  bls: NodeKey;
+}
 
 const OWNER_ONLY = 0o600;
 const accountShape: Shape<AccountKey> = object({ publicKey: hex(32), privateKey: hex(32) });
 const nodeShape: Shape<NodeKey> = object({ publicKey: hex(48), privateKey: hex(32) });
+const validatorShape: Shape<ValidatorKeys> = object({ ed25519: accountShape, bls: nodeShape });
+const signerShape: Shape<AccountKey> = (value, path) => (value instanceof Object && 'ed25519' in value ? validatorShape(value, path).ed25519 : accountShape(value, path));
 
 export function createNodeKey(): NodeKey {
   const privateKey = bls.keyFromSeed(randomBytes(32));
@@ -28,17 +35,18 @@ export function createNodeKey(): NodeKey {
 }
 
 /** An account's key. Throws ChainError 'BadKeyFile' naming the file, what is wrong and the cure. */
-export function loadKeyFile(file: string): AccountKey {
-  const key = load(file, accountShape);
-  mustBelong(file, key.publicKey, ed25519FromSeed(key.privateKey).publicKey);
-  return key;
-}
+export const loadKeyFile = (file: string): AccountKey => accountKeyIn(file, load(file, accountShape));
+
+/** An account's key, or that of a validator's account. Throws ChainError 'BadKeyFile'. */
+export const loadSigningKey = (file: string): AccountKey => accountKeyIn(file, load(file, signerShape));
 
 /** A node's key. Throws ChainError 'BadKeyFile'. */
-export function loadNodeKeyFile(file: string): NodeKey {
-  const key = load(file, nodeShape);
-  mustBelong(file, key.publicKey, bls.publicKey(key.privateKey));
-  return key;
+export const loadNodeKeyFile = (file: string): NodeKey => nodeKeyIn(file, load(file, nodeShape));
+
+/** Throws ChainError 'BadKeyFile'. */
+export function loadValidatorKeys(file: string): ValidatorKeys {
+  const keys = load(file, validatorShape);
+  return { ed25519: accountKeyIn(file, keys.ed25519), bls: nodeKeyIn(file, keys.bls) };
 }
 
 /** Durable when it returns; an existing file is never overwritten. Throws ChainError 'BadKeyFile'. */
@@ -58,15 +66,15 @@ export function writeKeyFile(file: string, key: AccountKey | NodeKey): void {
 }
 
 function load<T>(file: string, shape: Shape<T>): T {
-  const misplaced = keyInPlaceOfPath(file);
-  if (misplaced) throw new ChainError('BadKeyFile', misplaced);
+  // As a secret of a CI may be. Every other message names the path.
+  if (file.includes('"privateKey"')) throw new ChainError('BadKeyFile', 'a key was given in place of its file; write it to one with mode 600, and name that');
   mustBePrivate(file);
   try {
     return shape(JSON.parse(readTextFile(file)), 'key');
   } catch (cause) {
     // The cause quotes the file, and so the key.
-    const why = cause instanceof FileFault ? cause.message : cause instanceof ShapeError ? cause.discreet : 'it is not JSON';
-    throw bad(file, `cannot be used: ${why}; name the file that was made with the key, or restore it from a backup`);
+    const why = cause instanceof FileFault ? `cannot be read: ${cause.message}` : `is malformed: ${cause instanceof ShapeError ? cause.discreet : 'it is not JSON'}`;
+    throw bad(file, `${why}; name the file that was made with the key, or restore it from a backup`);
   }
 }
 
@@ -80,8 +88,12 @@ function mustBePrivate(file: string): void {
   if (!stat.isDirectory() && (stat.mode & 0o077) !== 0) throw bad(file, `has mode 0${(stat.mode & 0o777).toString(8)}, others may read it; run: chmod 600 ${file}`);
 }
 
-function mustBelong(file: string, stated: string, derived: string): void {
-  if (stated !== derived) throw bad(file, 'has a publicKey that does not belong to its privateKey; restore it from a backup');
+const accountKeyIn = (file: string, key: AccountKey): AccountKey => belonging(file, key, ed25519FromSeed(key.privateKey).publicKey);
+const nodeKeyIn = (file: string, key: NodeKey): NodeKey => belonging(file, key, bls.publicKey(key.privateKey));
+
+function belonging<K extends AccountKey | NodeKey>(file: string, key: K, derived: string): K {
+  if (key.publicKey !== derived) throw bad(file, 'has a publicKey that does not belong to its privateKey; restore it from a backup');
+  return key;
 }
 
 function bad(file: string, fault: string, cause?: unknown): ChainError {

@@ -7,7 +7,7 @@ import type { SetStep } from '../../receipts/types.js';
 import { genesisHash, validateGenesis } from '../ledger/genesis.js';
 import type { Genesis } from '../types.js';
 import { NodeError, reasonOf } from './nodeError.js';
-import { loadValidatorKeys, type ValidatorKeys } from './validatorKeys.js';
+import { loadValidatorKeys, type ValidatorKeys } from '../client/keyFile.js';
 
 const LOG_LEVELS = ['error', 'warn', 'info', 'debug'] as const;
 export type LogLevel = (typeof LOG_LEVELS)[number];
@@ -80,7 +80,7 @@ const nodeFile: Shape<NodeFile> = object(
   { name: text(1, 253), snapshotEvery: integer(), snapshotSyncAbove: integer(), retainBlocks: integer(1) },
 );
 
-/** Throws NodeError 'BadConfig', 'BadKeyFile' or 'BadGenesis', in one line that names file, field and cure. */
+/** Throws NodeError 'BadConfig' or 'BadGenesis', or ChainError 'BadKeyFile', in one line that names file, field and cure. */
 export function loadNodeConfig(home: string, overrides: { apiPort?: number; metricsPort?: number } & KeepSettings = {}): NodeConfig {
   const files = homeFiles(home);
   const file = loadNodeFile(home);

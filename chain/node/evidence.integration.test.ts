@@ -13,7 +13,7 @@ import { homeFiles, type NodeFile } from './config.js';
 import { PeerMesh } from './links/peerMesh.js';
 import { encodePeerMessage } from './peerMessages.js';
 import { bpci, ProcessSet, until } from './testing/processSet.js';
-import { loadValidatorKeys } from './validatorKeys.js';
+import { loadValidatorKeys } from '../client/keyFile.js';
 
 const OFFENDER = 3;
 let set: ProcessSet;

@@ -2,7 +2,6 @@
 
 export type NodeErrorCode =
   | 'BadConfig'
-  | 'BadKeyFile'
   | 'BadGenesis'
   | 'AlreadyRunning'
   | 'PortInUse'
@@ -22,7 +21,6 @@ export type NodeErrorCode =
 /** Codes that the operator has to cure before another start makes sense; the others may be cured by a restart. */
 const NEEDS_CURE: ReadonlySet<NodeErrorCode> = new Set([
   'BadConfig',
-  'BadKeyFile',
   'BadGenesis',
   'AlreadyRunning',
   'PortInUse',

@@ -7,7 +7,7 @@ import type { Payloads, TransactionBody, TransactionType } from '../types.js';
 import { homeFiles } from './config.js';
 import { ProcessSet, until } from './testing/processSet.js';
 import { submit } from './testing/testClient.js';
-import { loadValidatorKeys } from './validatorKeys.js';
+import { loadValidatorKeys } from '../client/keyFile.js';
 
 const NEXT = SUPPORTED_PROTOCOL + 1;
 const OLD = 3;

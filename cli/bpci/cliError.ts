@@ -1,6 +1,7 @@
 // What ends a command: one line and the exit code, 2 when the input is at fault.
 import { InvalidArgumentError } from 'commander';
 import { writeFault } from '../../api/textFile.js';
+import { ChainError } from '../../chain/client/chainError.js';
 import { NodeError } from '../../chain/node/nodeError.js';
 import { KubeError } from '../../kube/kubeError.js';
 
@@ -20,7 +21,7 @@ export function endingOf(error: unknown): { exitCode: number; line: string } {
   const message = (error instanceof Error ? error.message : String(error)).replaceAll('\n', ' ');
   if (error instanceof CliError || error instanceof NodeError) return { exitCode: error.exitCode, line: message };
   if (error instanceof KubeError) return { exitCode: 1, line: `the API server refused, or did not answer: ${message}` };
-  if (error instanceof InvalidArgumentError) return { exitCode: 2, line: message };
+  if (error instanceof InvalidArgumentError || (error instanceof ChainError && error.code === 'BadKeyFile')) return { exitCode: 2, line: message };
   // A file or folder that was named, and that nobody looked at before.
   if (error instanceof Error && 'syscall' in error && 'path' in error) return { exitCode: 2, line: `${String(error.path)}: ${writeFault(error)}` };
   return { exitCode: 1, line: `${message}${placeOf(error)}; this is a fault of the program, please report it` };

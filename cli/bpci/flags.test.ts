@@ -1,7 +1,7 @@
 // Every flag's values: what is taken, and what is refused with which words.
-import { InvalidArgumentError } from 'commander';
+import { Command, InvalidArgumentError } from 'commander';
 import { describe, expect, it } from 'vitest';
-import { accounts, blockTime, bpi, chainId, consensus, endpoint, finalityThreshold, height, hostPorts, port, validatorSetSize } from './flags.js';
+import { accounts, blockTime, bpi, chainId, consensus, endpoint, endpointOption, finalityThreshold, height, hostPorts, port, validatorSetSize } from './flags.js';
 
 describe('takes', () => {
   it.each([
@@ -61,4 +61,9 @@ describe('refuses', () => {
   it('an account given twice', () => {
     expect(() => accounts('a:party:1:1', accounts('a:party:1:1'))).toThrow(/given twice/);
   });
+});
+
+it.each(['http://bank:sesame@127.0.0.1:21001', 'bank:se/same@validator'])('does not repeat the password in %s', (url) => {
+  const command = new Command().exitOverride().addOption(endpointOption());
+  expect(() => command.parse(['--endpoint', url], { from: 'user' })).toThrow(/^the URL of an endpoint has a user or password in it; leave them out$/);
 });

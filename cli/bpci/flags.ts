@@ -1,6 +1,7 @@
 // How the values of bpci's flags are read: each reader returns the value or says in one line what is allowed.
 import { InvalidArgumentError, Option } from 'commander';
 import { faulty, quorum } from '../../receipts/quorum.js';
+import { CliError } from './cliError.js';
 
 const MAX_VALIDATORS = 100;
 const MICRO = 1_000_000;
@@ -67,12 +68,9 @@ export function consensus(text: string): 'ibft' {
 }
 
 export function endpoint(text: string): string {
-  let url: URL | undefined;
-  try {
-    url = new URL(text);
-  } catch {
-    url = undefined;
-  }
+  // Not as the other errors, which quote the text.
+  if (text.includes('@')) throw new CliError('the URL of an endpoint has a user or password in it; leave them out');
+  const url = URL.canParse(text) ? new URL(text) : undefined;
   if (url?.protocol !== 'http:' && url?.protocol !== 'https:') throw new InvalidArgumentError('expected a URL such as http://127.0.0.1:21001.');
   return text.replace(/\/+$/, '');
 }

@@ -4,7 +4,7 @@ import path from 'node:path';
 import type { Command } from 'commander';
 import { genesisHash } from '../../chain/ledger/genesis.js';
 import { homeFiles, loadGenesis } from '../../chain/node/config.js';
-import { loadAccountKeys, loadValidatorKeys } from '../../chain/node/validatorKeys.js';
+import { loadKeyFile, loadValidatorKeys } from '../../chain/client/keyFile.js';
 import { CliError } from './cliError.js';
 import { DEFAULT_DATA_DIR } from './config.js';
 import { accounts, blockTimeOption, chainId, finalityThreshold, hostPorts, port, validatorSetSize, type AccountFlag, type HostPort } from './flags.js';
@@ -76,7 +76,7 @@ function keysText(dataDir: string): string {
   const directory = path.join(dataDir, 'keys');
   const names = existsSync(directory) ? readdirSync(directory).filter((file) => file.endsWith('.key')) : [];
   const accountRows = names.map((file) => {
-    const { publicKey } = loadAccountKeys(path.join(directory, file));
+    const { publicKey } = loadKeyFile(path.join(directory, file));
     const account = genesis.accounts.find((one) => one.publicKey === publicKey);
     return [path.basename(file, '.key'), publicKey, account?.roles.join(',') ?? (publicKey === genesis.creator.publicKey ? 'creator of the genesis' : 'not in the genesis')];
   });

@@ -2,7 +2,7 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { NodeStatus, Refusal } from '../../chain/node/api/context.js';
-import { loadAccountKeys, loadValidatorKeys } from '../../chain/node/validatorKeys.js';
+import { loadSigningKey } from '../../chain/client/keyFile.js';
 import { encodeTransaction, signTransaction, transactionId } from '../../chain/ledger/transaction.js';
 import type { Payloads, TransactionBody, TransactionResult, TransactionType } from '../../chain/types.js';
 import { remark } from '../runProgram.js';
@@ -29,7 +29,7 @@ interface ExecutedTransaction {
 
 /** Resolves with what a command prints. Throws CliError when it is not taken, refused by the ledger, or not executed while it may be. */
 export async function submitted<T extends TransactionType>({ endpoint, key: file }: SignedFlags, type: T, payload: Payloads[T]): Promise<string> {
-  const key = loadSigner(file);
+  const key = loadSigningKey(file);
   const { chainId, height } = await ask<NodeStatus>(endpoint, '/v1/status');
   const body: TransactionBody<T> = { chainId, type, operationId: randomUUID(), sender: key.publicKey, validUntil: height + VALID_BLOCKS, payload };
   const raw = encodeTransaction(signTransaction(body, key.privateKey));
@@ -84,18 +84,5 @@ async function executed(endpoint: string, id: string): Promise<ExecutedTransacti
   } catch (error) {
     if (isRefusal(error)) return undefined;
     throw error;
-  }
-}
-
-/** The key of an account: a key file, or that of a validator, whose account is its Ed25519 identity. */
-function loadSigner(file: string): { publicKey: string; privateKey: string } {
-  try {
-    return loadAccountKeys(file);
-  } catch (error) {
-    try {
-      return loadValidatorKeys(file).ed25519;
-    } catch {
-      throw error;
-    }
   }
 }

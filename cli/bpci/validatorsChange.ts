@@ -13,7 +13,7 @@ import { changeMessage } from '../../chain/ledger/validators/changeMessage.js';
 import { newValidator, validatorPayloads } from '../../chain/ledger/validators/validatorShapes.js';
 import { homeFiles, loadGenesis } from '../../chain/node/config.js';
 import { createFile, disk, replaceFile } from '../../chain/node/storage/durableFile.js';
-import { loadValidatorKeys } from '../../chain/node/validatorKeys.js';
+import { loadValidatorKeys } from '../../chain/client/keyFile.js';
 import type { NewValidator, UnsignedValidatorsChange, ValidatorsChange, ValidatorSetRecord } from '../../chain/types.js';
 import { inputName, readJsonInput } from '../readInput.js';
 import { CliError } from './cliError.js';

@@ -2,6 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync, writeFileSync } from 'node:fs';
 import type { Command } from 'commander';
+import { loadSigningKey } from '../../chain/client/keyFile.js';
 import { formatAmount } from '../../api/amounts.js';
 import { writeFault } from '../../api/textFile.js';
 import { ballotCommitment } from '../../chain/courtBallot.js';
@@ -19,7 +20,7 @@ import { appealsOf, filedTexts } from './filedTexts.js';
 import { readObjectFile, unsignedIn, writeObjectFile } from './objectFile.js';
 import { chainOptions, outputOption, type CommonFlags, type Print } from './options.js';
 import { mustBeDisclosable, mustBeRevealable } from './sealedUntilDue.js';
-import { checked, fileOptions, signingKey, signingOptions, submit, tell, type FileFlags, type SigningFlags } from './signing.js';
+import { checked, fileOptions, signingOptions, submit, tell, type FileFlags, type SigningFlags } from './signing.js';
 import { startingWith, wholeId } from './wholeId.js';
 import { withChain } from './withChain.js';
 import { yamlDocument } from './yamlInput.js';
@@ -66,7 +67,7 @@ export function addDisputeCommands(program: Command, print: Print): void {
       const ballot = readJsonInput('--ballot', flags.ballot) as Ballot;
       tell(print, await submit(flags, 'case.reveal', async (client) => {
         const found = await startingWith<CaseRecord>(client, 'case', id);
-        mustBeRevealable(checked('case.reveal', { caseId: found.id, ballot }).ballot, found, signingKey(flags.key).publicKey);
+        mustBeRevealable(checked('case.reveal', { caseId: found.id, ballot }).ballot, found, loadSigningKey(flags.key).publicKey);
         return { caseId: found.id, ballot };
       }));
     });
@@ -86,18 +87,18 @@ function addDisputeFileCommands(dispute: Command, print: Print): void {
     const { signature: before, filings = [], appeals = [] } = object.spec;
     if (before !== undefined && filings.length + appeals.length > 0) throw new CliError(`${file}: its filings and appeals are for the case as it is signed; to sign another, remove spec.filings and spec.appeals`);
     const { chainId } = readGenesis(flags);
-    const { signer: claimant, serial, signature } = signInstruction(chainId, { type: 'case.open', payload: checked('case.open', caseOf(object.spec)), serial: Date.now() }, signingKey(flags.key));
+    const { signer: claimant, serial, signature } = signInstruction(chainId, { type: 'case.open', payload: checked('case.open', caseOf(object.spec)), serial: Date.now() }, loadSigningKey(flags.key));
     for (const [member, value] of Object.entries({ claimant, serial, signature })) document.setIn(['spec', member], value);
     const id = caseIdOf(chainId, { ...object.spec, claimant, serial, signature });
     return writeObjectFile(source, flags.output, { print, line: `${claimant} opens case ${id}\nwritten to ${flags.output}: kubectl apply it` });
   });
   sub('file', 'put evidence into a signed Dispute').argument('<evidence>', 'YAML or JSON with type and what belongs to it, or a saved receipt').action((file: string, evidenceFile: string, flags: FileFlags) => {
     const evidence = readEvidence(evidenceFile);
-    return add(file, flags, print, 'filings', (caseId, chainId, serial) => signInstruction(chainId, { type: 'case.evidence', payload: checked('case.evidence', { caseId, evidence }), serial }, signingKey(flags.key)), { evidence });
+    return add(file, flags, print, 'filings', (caseId, chainId, serial) => signInstruction(chainId, { type: 'case.evidence', payload: checked('case.evidence', { caseId, evidence }), serial }, loadSigningKey(flags.key)), { evidence });
   });
   sub('sign-appeal', 'put an appeal to the next tier into a signed Dispute').requiredOption('--grounds <text>', 'why').action((file: string, flags: FileFlags & { grounds: string }) => {
     const { grounds } = flags;
-    return add(file, flags, print, 'appeals', (caseId, chainId, serial) => signInstruction(chainId, { type: 'case.appeal', payload: checked('case.appeal', { caseId, grounds }), serial }, signingKey(flags.key)), { grounds });
+    return add(file, flags, print, 'appeals', (caseId, chainId, serial) => signInstruction(chainId, { type: 'case.appeal', payload: checked('case.appeal', { caseId, grounds }), serial }, loadSigningKey(flags.key)), { grounds });
   });
 }
 
@@ -123,7 +124,7 @@ async function commit(id: string, flags: CommitFlags, print: Print): Promise<voi
   const award = /^\d{1,15}$/.test(flags.award) ? Number(flags.award) : undefined;
   if (award === undefined) throw new CliError(`--award ${flags.award}: expected a whole number of µBPI from 0 on`);
   if (award > 0 && !flags.uphold) throw new CliError(`--award ${flags.award}: without --uphold this ballot would dismiss the case; add --uphold, or leave --award out`);
-  const { publicKey } = signingKey(flags.key);
+  const { publicKey } = loadSigningKey(flags.key);
   const { id: caseId, tier } = await withChain(flags, ({ client }) => startingWith<CaseRecord>(client, 'case', id));
   const ballot: Ballot = { upheld: flags.uphold === true, award, salt: toHex(randomBytes(32)) };
   try {

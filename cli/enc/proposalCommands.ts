@@ -1,5 +1,6 @@
 // kubectl enc proposals, propose, vote: what is voted on, how it stands, and one's own part in it (agreement 5).
 import { type Command, InvalidArgumentError } from 'commander';
+import { loadSigningKey } from '../../chain/client/keyFile.js';
 import { signInstruction } from '../../chain/client/instructions.js';
 import { contentOf, proposalIdOf } from '../../chain/client/proposalObject.js';
 import { validatorSetAt } from '../../chain/client/validatorsAt.js';
@@ -13,7 +14,7 @@ import { inputName } from '../readInput.js';
 import { readGenesis } from './config.js';
 import { asRead, readObjectFile, unsignedIn, writeObjectFile } from './objectFile.js';
 import { chainOptions, outputOption, type CommonFlags, type Print } from './options.js';
-import { checked, fileOptions, signingKey, signingOptions, submit, tell, type FileFlags, type SigningFlags } from './signing.js';
+import { checked, fileOptions, signingOptions, submit, tell, type FileFlags, type SigningFlags } from './signing.js';
 import { startingWith, wholeId } from './wholeId.js';
 import { withChain } from './withChain.js';
 import { yamlDocument } from './yamlInput.js';
@@ -56,7 +57,7 @@ function addProposalFileCommands(program: Command, print: Print): void {
       const { chainId } = readGenesis(flags);
       const { title, reason = '', signature: before, votes = [] } = object.spec;
       if (before !== undefined && votes.length > 0) throw new CliError(`${file}: its ${votes.length === 1 ? 'vote is' : `${votes.length} votes are`} for the proposal as it is signed; to sign another, remove spec.votes`);
-      const { signer: proposer, serial, signature } = signInstruction(chainId, { type: 'proposal.submit', payload: checked('proposal.submit', { title, reason, content: contentOf(object.spec) }), serial: Date.now() }, signingKey(flags.key));
+      const { signer: proposer, serial, signature } = signInstruction(chainId, { type: 'proposal.submit', payload: checked('proposal.submit', { title, reason, content: contentOf(object.spec) }), serial: Date.now() }, loadSigningKey(flags.key));
       for (const [member, value] of Object.entries({ proposer, serial, signature })) document.setIn(['spec', member], value);
       const id = proposalIdOf(chainId, { ...object.spec, proposer, serial, signature });
       return writeObjectFile(source, flags.output, { print, line: `${proposer} proposes ${id}\nwritten to ${flags.output}: kubectl apply it` });
@@ -68,7 +69,7 @@ function addProposalFileCommands(program: Command, print: Print): void {
       const { chainId } = readGenesis(flags);
       const id = proposalIdOf(chainId, object.spec);
       if (id === undefined) throw new CliError(`${file}: nobody has signed it; sign it first with kubectl enc proposal sign`);
-      const { signer: validator, serial, signature } = signInstruction(chainId, { type: 'proposal.vote', payload: { proposal: id, approve }, serial: Date.now() }, signingKey(flags.key));
+      const { signer: validator, serial, signature } = signInstruction(chainId, { type: 'proposal.vote', payload: { proposal: id, approve }, serial: Date.now() }, loadSigningKey(flags.key));
       const others = (object.spec.votes ?? []).filter((vote) => vote.validator !== validator);
       document.setIn(['spec', 'votes'], document.createNode([...others, { validator, approve, serial, signature }]));
       return writeObjectFile(source, flags.output, { print, line: `${validator} ${approve ? 'approves' : 'rejects'} ${id}\n${asRead(object.spec.content).join('\n')}\nwritten to ${flags.output}: kubectl apply it` });

@@ -5,7 +5,7 @@ import type { Acknowledgement, Genesis, ValidatorSetRecord } from '../../types.j
 import type { SnapshotFiles } from '../snapshot/snapshotFiles.js';
 import type { BlockStore } from '../storage/blockStore.js';
 import type { Withheld } from '../withholding.js';
-import type { ValidatorKeys } from '../validatorKeys.js';
+import type { ValidatorKeys } from '../../client/keyFile.js';
 
 export interface ValidatorStatus {
   index: number;

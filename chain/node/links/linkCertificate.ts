@@ -5,7 +5,7 @@ import { signEd25519, verifyEd25519 } from '../../../crypto/ed25519.js';
 import { sha256 } from '../../../crypto/hash.js';
 import { hex, integer, literal, object, ShapeError, type Shape } from '../../../receipts/shape.js';
 import type { Validator } from '../../../receipts/types.js';
-import type { ValidatorKeys } from '../validatorKeys.js';
+import type { ValidatorKeys } from '../../client/keyFile.js';
 import { LinkError } from './linkError.js';
 
 const TAG = concatBytes(utf8('enc-link-v1'), Uint8Array.of(0));

@@ -8,7 +8,7 @@ import { fromUtf8, utf8 } from '../../../crypto/encoding.js';
 import { freePorts } from '../testing/freePorts.js';
 import { temporaryDirectory } from '../testing/temporaryDirectory.js';
 import { testSet, type TestSet } from '../testing/testSet.js';
-import type { ValidatorKeys } from '../validatorKeys.js';
+import type { ValidatorKeys } from '../../client/keyFile.js';
 import { certifyLink, encodeLinkCertificate, linkPrologue } from './linkCertificate.js';
 import type { LinkTimings } from './link.js';
 import type { ValidatorSet } from '../../../receipts/types.js';

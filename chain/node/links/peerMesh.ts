@@ -4,7 +4,7 @@ import { hostAndPort } from '../../../api/listen.js';
 import { generateX25519 } from '../../../crypto/x25519.js';
 import { openPort } from '../openPort.js';
 import type { RosterMember } from '../roster.js';
-import type { ValidatorKeys } from '../validatorKeys.js';
+import type { ValidatorKeys } from '../../client/keyFile.js';
 import type { Channel } from './channels.js';
 import { ConnectionGate } from './connectionGate.js';
 import { Link, LINK_TIMINGS, type LinkTimings, type LocalIdentity } from './link.js';

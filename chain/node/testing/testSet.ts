@@ -4,7 +4,8 @@ import { ed25519FromSeed } from '../../../crypto/ed25519.js';
 import { sha256, sha256Hex } from '../../../crypto/hash.js';
 import { utf8 } from '../../../crypto/encoding.js';
 import type { ValidatorSet } from '../../../receipts/types.js';
-import { validatorOf, type ValidatorKeys } from '../validatorKeys.js';
+import type { ValidatorKeys } from '../../client/keyFile.js';
+import { validatorOf } from '../validatorKeys.js';
 
 export interface TestSet {
   chainId: string;

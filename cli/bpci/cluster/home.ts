@@ -6,7 +6,8 @@ import { generateEd25519, type Ed25519KeyPair } from '../../../crypto/ed25519.js
 import { STEPS_PATH } from '../../../chain/client/answers.js';
 import { homeFiles, type NodeFile } from '../../../chain/node/config.js';
 import { createFile, disk, makeDirectory, replaceFile } from '../../../chain/node/storage/durableFile.js';
-import { encodeKeyFile, generateValidatorKeys, loadAccountKeys, loadValidatorKeys, type ValidatorKeys } from '../../../chain/node/validatorKeys.js';
+import { loadKeyFile, loadValidatorKeys, type ValidatorKeys } from '../../../chain/client/keyFile.js';
+import { encodeKeyFile, generateValidatorKeys } from '../../../chain/node/validatorKeys.js';
 import { stateKeys, type AccountRecord, type Genesis } from '../../../chain/types.js';
 import type { SetStep } from '../../../receipts/types.js';
 import { CliError } from '../cliError.js';
@@ -98,7 +99,7 @@ async function validatorHome(directory: string, name: string, settings: ClusterS
 
 async function accountHome(directory: string, name: string, settings: ClusterSettings): Promise<Member> {
   const file = path.join(directory, 'account.key');
-  const keys = await keysIn(file, generateEd25519, loadAccountKeys);
+  const keys = await keysIn(file, generateEd25519, loadKeyFile);
   return {
     identity: accountIdentity(settings.chainId, name, keys),
     accept: async ({ accounts }) => {

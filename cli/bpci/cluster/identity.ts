@@ -3,7 +3,8 @@ import { canonicalJson, sha256OfJson } from '../../../crypto/canonicalJson.js';
 import { signEd25519, verifyEd25519, type Ed25519KeyPair } from '../../../crypto/ed25519.js';
 import { concatBytes, fromHex, toHex, utf8 } from '../../../crypto/encoding.js';
 import { hex, literal, object, ShapeError, text, type Shape } from '../../../receipts/shape.js';
-import { validatorOf, type ValidatorKeys } from '../../../chain/node/validatorKeys.js';
+import type { ValidatorKeys } from '../../../chain/client/keyFile.js';
+import { validatorOf } from '../../../chain/node/validatorKeys.js';
 
 interface UnsignedIdentity {
   version: 1;
