@@ -150,7 +150,13 @@ export function createControllers(parts: Parts) {
     nodes.queue.add(name);
   };
 
-  const flowOfPod = (uid: string) => flowOf(parts.pod(uid));
+  const ofPods = {
+    flowOf: (uid: string) => flowOf(parts.pod(uid)),
+    nameOf(uid: string) {
+      const { namespace, name } = parts.pod(uid)?.metadata ?? {};
+      return name && `${namespace}/${name}`;
+    },
+  };
   const waiting = new WaitingPods({ addAfter: (key, ms) => scheduler.queue.addAfter(key, ms) }, () => client.head().height);
   informers.volumes.onChange(({ object }) => {
     if (object.status?.phase === 'Available') waiting.somethingChanged();
@@ -172,7 +178,7 @@ export function createControllers(parts: Parts) {
     cure: (pod) => pinCure(podFactsFrom(pod), (part) => informers.nodes.list().map((one) => placeNames(one, part))),
     isNetworkReady: (pod) => networkReconciler.isReadyFor(pod),
   });
-  const scheduler = begin(new Controller(schedulerReconciler, logger, metrics, { workers: WORKERS.scheduler, ...SCHEDULER_BACKOFF, flowOf: flowOfPod }));
+  const scheduler = begin(new Controller(schedulerReconciler, logger, metrics, { workers: WORKERS.scheduler, ...SCHEDULER_BACKOFF, ...ofPods }));
 
   const reports = begin(new Controller(new ReportReconciler(api, parts.running, informers.workloads), logger, metrics, { workers: WORKERS.resource }));
   const report = (pod: Pod) => reports.queue.addAfter(subjectKeyOf(pod), Math.max(REPORT_AFTER_MS, shownAfterMs(workloadKeyOf(pod))));
@@ -210,7 +216,7 @@ export function createControllers(parts: Parts) {
     if (isAsking(change.object) || (change.type === 'updated' && isAsking(change.old))) services.queue.add(keyOf(change.object));
   });
   informers.endpointSlices.onChange(({ object }) => services.queue.add(serviceOfSlice(object)));
-  const enforcement = begin(new Controller(enforcementReconciler, logger, metrics, { workers: WORKERS.enforcement, flowOf: flowOfPod }));
+  const enforcement = begin(new Controller(enforcementReconciler, logger, metrics, { workers: WORKERS.enforcement, ...ofPods }));
 
   return {
     all,

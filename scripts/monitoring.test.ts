@@ -4,14 +4,34 @@ import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { NodeMetrics } from '../chain/node/metrics.js';
 import { createMetrics as operatorMetrics } from '../operator/runtime/metrics.js';
+import { createMetrics as trafficLightMetrics } from '../services/trafficLight/metrics.js';
 import { createMetrics as webhookMetrics } from '../webhooks/metrics.js';
 
 const chart = (...file: string[]) => readFileSync(path.join('charts/mainnet', ...file), 'utf8');
 const rules = chart('templates', 'monitoring.yaml');
 const asked = rules + chart('files', 'dashboard.json');
-const counted = new Set([new NodeMetrics(() => undefined as never, () => '.'), operatorMetrics(), webhookMetrics()].flatMap(({ registry }) => registry.getMetricsAsArray().map(({ name }) => name)));
+const ofChart = { 'Validators and relays': new NodeMetrics(() => undefined as never, () => '.'), Operator: operatorMetrics(), Webhooks: webhookMetrics() };
+const counted = new Set(Object.values(ofChart).flatMap(({ registry }) => registry.getMetricsAsArray().map(({ name }) => name)));
+
+const METRICS_PAGE = `# Metrics
+
+<!-- Made of the programs' own help texts: npx vitest run scripts/monitoring.test.ts --update -->
+
+Each program below answers \`GET /metrics\` in Prometheus' text format, on its [port for metrics](../commands.md#ports). Node agents, resolver and court have none. [Alerts](README.md#alerts) and the dashboard are built on these.
+
+All have \`process_cpu_seconds_total\`, \`process_resident_memory_bytes\` and \`process_start_time_seconds\`. A series with labels mostly begins with its first event.
+`;
 
 describe('monitoring', () => {
+  it('has a page that lists every metric', async () => {
+    const tables = Object.entries({ ...ofChart, 'Traffic light': trafficLightMetrics() }).map(([program, { registry }]) => {
+      const own = registry.getMetricsAsArray().filter(({ name }) => /^(bpci|enc)_/.test(name)) as unknown as { name: string; type: string; help: string; labelNames: string[] }[];
+      const rows = own.map(({ name, type, labelNames, help }) => `| \`${name}\` | ${type} | ${labelNames.join(', ')} | ${help.replace(/\.$/, '')} |\n`);
+      return `\n## ${program}\n\n| name | type | labels | meaning |\n|---|---|---|---|\n${rows.toSorted().join('')}`;
+    });
+    await expect(METRICS_PAGE + tables.join('')).toMatchFileSnapshot('../docs/operations/metrics.md');
+  });
+
   it('asks only for what is counted', () => {
     const names = [...asked.matchAll(/\b(?:bpci|enc)_[a-z_]+/g)].map(([name]) => name.replace(/_bucket$/, ''));
     expect(names.length).toBeGreaterThan(10);

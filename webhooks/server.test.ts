@@ -95,6 +95,18 @@ describe('the HTTPS port', () => {
     expect((await send(review, { where: '/mutate?timeout=10s' })).status).toBe(200);
   });
 
+  it.each(['/validate', '/mutate'])('%s keeps no name that the caller made up, in metrics, and only its beginning in the log', async (where) => {
+    const enabled = vi.spyOn(logger, 'isLevelEnabled').mockReturnValue(true);
+    const log = vi.spyOn(logger, 'log');
+    onTestFinished(() => [enabled, log].forEach((spy) => spy.mockRestore()));
+    await send(review, { where });
+    await send(review.replace('pods', 'madeup'.repeat(10_000)).replace('u1', 'u'.repeat(60_000)), { where });
+    expect(new Set((await metrics.answers.get()).values.map(({ labels }) => labels.resource))).toEqual(new Set(['pods', 'other']));
+    expect(await metrics.registry.metrics()).not.toContain('madeup');
+    expect(log).toHaveBeenCalledTimes(2);
+    expect(JSON.stringify(log.mock.calls).length).toBeLessThan(10_000);
+  });
+
   it.each<[string, () => Promise<Got>, number, string]>([
     ['no JSON', () => send('{"kind": oops'), 400, 'MalformedRequest'],
     ['an encoding of its text that is unusual', () => send('oops', { headers: { 'content-type': 'application/json; charset=utf-8' } }), 400, 'MalformedRequest'],

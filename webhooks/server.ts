@@ -6,11 +6,13 @@ import { KEEP_ALIVE_MS } from '../api/http.js';
 import { oneAtATime } from '../api/oneAtATime.js';
 import { parseAnswer } from '../api/parseAnswer.js';
 import { isPersonalName } from '../receipts/personalCommitment.js';
+import { cutText } from '../receipts/write/buildStatement.js';
 import { ReviewError, readReview, writeReview, type AdmissionRequest } from './admission/review.js';
 import type { Answered } from './answer.js';
 import { largeBodies } from './largeBodies.js';
 import type { Logger } from './logger.js';
 import type { Metrics } from './metrics.js';
+import { registrationFor } from './registry.js';
 
 /** What etcd stores at most (1.5 MiB), each character escaped as six, before a change and after it. About what is larger nobody could be asked, and where nobody is held up it would pass without a receipt. */
 export const MAX_BODY_BYTES = 20 * 1024 * 1024;
@@ -26,6 +28,9 @@ const REQUEST_TIMEOUT_MS = 10_000;
 const CHECK_CONNECTIONS_MS = 5_000;
 const MAX_CONNECTIONS = 1_024;
 const MAX_HEADER_BYTES = 16 * 1024;
+/** Of each text in a line of the log; a stack fits. */
+const MAX_LOGGED_BYTES = 4 * 1024;
+const logged = (text: string | undefined) => text && cutText(text, MAX_LOGGED_BYTES);
 
 export const PATHS = { validate: '/validate', mutate: '/mutate' } as const;
 export type Answer = (request: AdmissionRequest) => Promise<Answered>;
@@ -61,7 +66,7 @@ function handler(answer: Answer, metrics: Metrics, logger: Logger) {
     response.json(writeReview(request.uid, given));
     const asked = request.subResource ? `${request.resource.resource}/${request.subResource}` : request.resource.resource;
     // Anybody may send any name here; a metric has a bounded set of them.
-    const resource = code === 'NotRegistered' ? 'other' : asked;
+    const resource = registrationFor(request.resource.group, request.resource.resource, request.subResource)?.resource ?? 'other';
     const seconds = Number(process.hrtime.bigint() - began) / 1e9;
     metrics.answers.inc({ resource, operation: request.operation, decision, code });
     metrics.seconds.observe({ resource, decision }, seconds);
@@ -69,14 +74,14 @@ function handler(answer: Answer, metrics: Metrics, logger: Logger) {
     const { namespace, name, user, uid } = request;
     const milliseconds = Math.round(seconds * 10_000) / 10;
     if (!logger.isLevelEnabled(level)) return;
-    logger.log(level, `${decision} ${request.operation} ${asked}`, {
+    logger.log(level, `${decision} ${request.operation} ${logged(asked)}`, {
       code,
-      detail,
-      namespace,
-      name,
+      detail: logged(detail),
+      namespace: logged(namespace),
+      name: logged(name),
       // Beside a receipt's id it would tell who that was, also after the name was erased.
-      user: isPersonalName(user) ? 'a person' : user,
-      uid,
+      user: isPersonalName(user) ? 'a person' : logged(user),
+      uid: logged(uid),
       receiptId,
       milliseconds,
       dryRun: request.dryRun || undefined,

@@ -22,6 +22,7 @@ export class NodeMetrics {
   readonly #mempoolBytes = this.#gauge('bpci_mempool_bytes', 'Bytes waiting for a block');
   readonly #halted = this.#gauge('bpci_halted', '1 when the chain is halted');
   readonly #memory = this.#gauge('process_resident_memory_bytes', 'Resident memory');
+  readonly #processor = this.#counter('process_cpu_seconds_total', 'Processor time', []);
   readonly #heap = this.#gauge('bpci_heap_used_ratio', 'Share of the largest possible heap that is used; it grows with the records of the state');
   readonly #volumeFree = this.#gauge('bpci_volume_free_bytes', 'Free space where the chain is kept');
   readonly #volumeSize = this.#gauge('bpci_volume_size_bytes', 'Size of the file system where the chain is kept');
@@ -58,6 +59,7 @@ export class NodeMetrics {
     private readonly folder: () => string,
     private readonly head?: () => LedgerHead,
   ) {
+    this.#gauge('process_start_time_seconds', 'When the process started').set(Math.round(performance.timeOrigin / 1_000));
     // Prometheus sees no increase in a series that begins with its first event.
     for (const kind of EVIDENCE) this.evidence.inc({ kind }, 0);
   }
@@ -73,6 +75,9 @@ export class NodeMetrics {
     // What it catches up with is past.
     this.#ledger.read(syncing ? undefined : this.head?.());
     this.#memory.set(process.memoryUsage.rss());
+    const { user, system } = process.cpuUsage();
+    this.#processor.reset();
+    this.#processor.inc((user + system) / 1e6);
     const { used_heap_size: used, heap_size_limit: limit } = getHeapStatistics();
     this.#heap.set(used / limit);
     const { bavail, blocks, bsize } = await statfs(this.folder());

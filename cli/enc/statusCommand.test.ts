@@ -38,6 +38,10 @@ describe('a validator that is cut off', () => {
 const node = (region: string, ready: boolean): NodeRecord =>
   ({ region, ready, capacity: { cpuMillis: 4000 }, allocated: { cpuMillis: 500, pods: 2 } }) as unknown as NodeRecord;
 
+it('does not count a lost node as ready, whatever Kubernetes says of it', () => {
+  expect(byRegion([node('EU', true), { ...node('EU', true), lost: 'it was silent' }])).toMatchObject([{ nodes: 2, ready: 1 }]);
+});
+
 const status: EncStatus = {
   chain: { chainId: 'enc-test', height: 9, time: 0, policyHeight: 5 },
   end: null,

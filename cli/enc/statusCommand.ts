@@ -99,7 +99,7 @@ export function byRegion(nodes: readonly NodeRecord[]): EncStatus['regions'] {
     return {
       region,
       nodes: here.length,
-      ready: here.filter(({ ready }) => ready).length,
+      ready: here.filter(({ ready, lost }) => ready && lost === undefined).length,
       cpuMillis: sum(({ capacity }) => capacity.cpuMillis),
       cpuMillisAllocated: sum(({ allocated }) => allocated.cpuMillis),
       pods: sum(({ allocated }) => allocated.pods),

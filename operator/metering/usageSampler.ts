@@ -12,8 +12,10 @@ import { countsOperations, storageOperationsIn } from './storageOperations.js';
 const EVERY_MS = 15_000;
 /** Storage operations are among a kubelet's metrics, which are megabytes where it runs hundreds of pods. */
 const OPERATIONS_EVERY_MS = 60_000;
-/** Of a node that does not answer: its kubelet may be restarting, a simulated one has none. */
-const RETRY = { baseMs: EVERY_MS, maxMs: 30 * 60_000 };
+/** Of a node that does not answer: its kubelet may be restarting, a simulated one has none. For so long, what runs there is not seen when it is back. */
+const RETRY = { baseMs: EVERY_MS, maxMs: 2 * 60_000 };
+/** Fewer failures in a row are as likely the API server's. */
+const SILENT_FROM = 3;
 /** Samples from one of all nodes to the next. */
 const ALL_EVERY = 10;
 const AT_ONCE = 4;
@@ -21,9 +23,14 @@ const KEPT = 50_000;
 /** In bytes; a thousand pods take half of it. Whatever else a kubelet sends would end the operator. */
 const LONGEST_SUMMARY = 8 * 1024 * 1024;
 
+/** None waits for another: a node that is down lets each request run into its timeout. */
+type Lane = 'answering' | 'silent' | 'operations';
+
 export interface SamplerSources {
   api: Pick<KubeApi, 'get' | 'lines'>;
   logger: Logger;
+  /** How many kubelets have not answered several times in a row. */
+  silent: (nodes: number) => void;
   /** To be asked each time, as those on which pods of ours run; the others of `allNodes` seldom. One that has left the cluster is not asked. */
   nodes: () => Iterable<string>;
   allNodes: () => Iterable<string>;
@@ -47,8 +54,7 @@ export class UsageSampler {
   readonly #usage = boundedCache<ResourceUsage>(KEPT);
   readonly #silent = new Map<string, { until: number; failures: number }>();
   #timers: NodeJS.Timeout[] = [];
-  #sampling = false;
-  #samplingOperations = false;
+  readonly #busy = new Set<Lane>();
   #samples = 0;
 
   constructor(
@@ -62,6 +68,7 @@ export class UsageSampler {
   }
   stop(): void {
     for (const timer of this.#timers) clearInterval(timer);
+    this.sources.silent(0);
   }
 
   /** What was measured of a pod, by its uid; undefined: nothing was. */
@@ -71,27 +78,35 @@ export class UsageSampler {
 
   /** Never rejects. */
   async sample(): Promise<void> {
-    if (this.#sampling) return;
-    this.#sampling = true;
     const there = new Set(this.sources.allNodes());
     for (const node of this.#silent.keys()) if (!there.has(node)) this.#silent.delete(node);
-    const nodes = this.#samples++ % ALL_EVERY === 0 ? there : this.sources.nodes();
-    await askEach([...nodes].filter((node) => there.has(node) && (this.#silent.get(node)?.until ?? 0) <= this.now()), (node) => this.#ask(node));
-    this.#sampling = false;
+    this.sources.silent([...this.#silent.values()].filter(({ failures }) => failures >= SILENT_FROM).length);
+    const answering = () => this.#answering(this.#samples++ % ALL_EVERY === 0 ? there : this.sources.nodes(), there);
+    const due = () => [...this.#silent].filter(([, { until }]) => until <= this.now()).map(([node]) => node);
+    await Promise.all([this.#inLane('answering', answering, (node) => this.#ask(node)), this.#inLane('silent', due, (node) => this.#ask(node))]);
   }
 
-  /** Apart from the other figures, which wait for none of this. Never rejects. */
-  async sampleOperations(): Promise<void> {
-    if (this.#samplingOperations) return;
-    this.#samplingOperations = true;
-    const there = new Set(this.sources.allNodes());
-    await askEach([...this.sources.nodes()].filter((node) => there.has(node) && !this.#silent.has(node)), (node) => this.#askOperations(node));
-    this.#samplingOperations = false;
+  /** Never rejects. */
+  sampleOperations(): Promise<void> {
+    return this.#inLane('operations', () => this.#answering(this.sources.nodes(), new Set(this.sources.allNodes())), (node) => this.#askOperations(node));
+  }
+
+  #answering(nodes: Iterable<string>, there: ReadonlySet<string>): string[] {
+    return [...nodes].filter((node) => there.has(node) && !this.#silent.has(node));
+  }
+
+  /** Nothing, while the last round of that lane goes on. */
+  async #inLane(lane: Lane, nodes: () => string[], ask: (node: string) => Promise<void>): Promise<void> {
+    if (this.#busy.has(lane)) return;
+    this.#busy.add(lane);
+    await askEach(nodes(), ask);
+    this.#busy.delete(lane);
   }
 
   async #ask(node: string): Promise<void> {
     try {
       const summary = await this.sources.api.get<StatsSummary>(proxyTo(node, 'stats/summary'), {}, LONGEST_SUMMARY);
+      if ((this.#silent.get(node)?.failures ?? 0) >= SILENT_FROM) this.sources.logger.info(`the kubelet of node ${node} answers again`);
       this.#silent.delete(node);
       this.sources.seen(node, summary);
       this.#remember(node, usageIn(summary));
@@ -99,7 +114,7 @@ export class UsageSampler {
       const { code, message } = describeError(error);
       const failures = (this.#silent.get(node)?.failures ?? 0) + 1;
       this.#silent.set(node, { until: this.now() + backoffMs(failures, { ...RETRY, random: this.random }), failures });
-      this.sources.logger.debug(`node ${node} tells no usage: ${message}`, { code });
+      this.sources.logger[failures === SILENT_FROM ? 'warn' : 'debug'](`the kubelet of node ${node} does not say what runs there, so no usage is measured and no hidden pod is found: ${message}`, { code });
     }
   }
 

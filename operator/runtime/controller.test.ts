@@ -27,6 +27,14 @@ const fail = (code: string) => () => {
 };
 
 describe('Controller', () => {
+  it('logs an object by the name that it had before the pass', async () => {
+    const names = new Map([['uid', 'shop/cart']]);
+    const { controller, logger } = makeController([fail('InternalError'), () => (names.clear(), { receiptId: 'r' })], undefined, { nameOf: (key) => names.get(key) });
+    controller.queue.add('uid');
+    await vi.waitFor(() => expect(logger.lines).toMatchObject([{ level: 'warn', object: 'shop/cart' }, { message: 'reconciled', object: 'shop/cart', receiptId: 'r' }]));
+    await controller.stop();
+  });
+
   it('shows a failure, tries again, and forgets it after success', async () => {
     const { controller, keys, shown } = makeController([fail('InternalError'), fail('Conflict'), () => ({ receiptId: 'r' })]);
     controller.queue.add('a');

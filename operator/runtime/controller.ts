@@ -25,6 +25,8 @@ export interface Reconciler {
 export interface ControllerOptions extends Partial<QueueOptions> {
   workers: number;
   timers?: Timers;
+  /** For the log, where keys are uids: `namespace/name`. */
+  nameOf?: (key: string) => string | undefined;
 }
 
 const BASE_MS = 100;
@@ -75,22 +77,24 @@ export class Controller {
   async #pass(key: string): Promise<void> {
     const { name } = this.reconciler;
     const stopTimer = this.metrics.passSeconds.startTimer({ controller: name });
+    // Now, for the pass may delete it.
+    const about = { controller: name, key, object: this.options.nameOf?.(key) };
     try {
       const { receiptId, quiet, againMs } = await this.reconciler.reconcile(key);
       this.queue.forget(key);
       if (againMs !== undefined) this.queue.addAfter(key, againMs);
-      if (quiet === undefined) this.logger.info('reconciled', { controller: name, key, receiptId });
-      else this.logger.debug(`quiet: ${quiet}`, { controller: name, key });
+      if (quiet === undefined) this.logger.info('reconciled', { ...about, receiptId });
+      else this.logger.debug(`quiet: ${quiet}`, about);
       this.metrics.passes.inc({ controller: name, result: quiet === undefined ? 'acted' : 'quiet' });
     } catch (error) {
-      await this.#failed(key, error);
+      await this.#failed(about, error);
     } finally {
       stopTimer();
     }
   }
 
-  async #failed(key: string, cause: unknown): Promise<void> {
-    const { name } = this.reconciler;
+  async #failed(about: { controller: string; key: string }, cause: unknown): Promise<void> {
+    const { controller: name, key } = about;
     const error = describeError(cause);
     const isBusy = cause instanceof KubeError && cause.status === 429;
     this.queue.addRateLimited(key, isBusy ? BUSY_MS : 0);
@@ -98,14 +102,14 @@ export class Controller {
     this.metrics.passes.inc({ controller: name, result: error.code });
     // A conflict only says that the object has changed since it was read.
     const level = (isBusy || error.code === 'Conflict') && failures < LOGGED_FROM ? 'debug' : 'warn';
-    this.logger[level](`pass failed: ${error.message}`, { controller: name, key, code: error.code, failures, stack: error.stack });
+    this.logger[level](`pass failed: ${error.message}`, { ...about, code: error.code, failures, stack: error.stack });
     // To show it would be two more requests.
     if (isBusy && failures < LOGGED_FROM) return;
     try {
       await this.reconciler.showFailure(key, error, failures);
     } catch (second) {
       const { code, message } = describeError(second);
-      this.logger.warn(`the failure could not be shown: ${message}`, { controller: name, key, code });
+      this.logger.warn(`the failure could not be shown: ${message}`, { ...about, code });
     }
   }
 }

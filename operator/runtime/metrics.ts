@@ -71,6 +71,7 @@ export function createMetrics() {
       registers,
     }),
     hiddenPodsRunning: new Gauge({ name: 'enc_operator_hidden_pods', help: 'Pods that the API server does not know, and that a node still ran at the last look, with or without a receipt; as the leader sees it.', registers }),
+    silentKubelets: new Gauge({ name: 'enc_operator_silent_kubelets', help: 'Nodes whose kubelet does not say what runs there: no usage is measured and no hidden pod is found; as the leader sees it.', registers }),
     networkPolicies: new Counter({
       name: 'enc_operator_network_policies_total',
       help: 'NetworkPolicies written, by what was done: Made, Changed, Mended (somebody had edited it), Removed.',
