@@ -7,7 +7,7 @@ const ANSWERS: readonly ChainError['code'][] = ['Refused', 'Expired', 'NotFound'
 
 const CURES: Partial<Record<ChainError['code'], string>> = {
   Unreachable: '; are the validators running, and does --endpoints name enough of them?',
-  Unverified: '; is --genesis the document of this chain?',
+  Unverified: '; are --genesis, and --validator-changes if you give them, those of this chain?',
 };
 
 const NO_ACCOUNT = ', or have somebody open an account for this one: bpci stake bond --key THEIRS --account PUBLIC-KEY --name NAME --amount 1';

@@ -44,6 +44,7 @@ it('does not count a lost node as ready, whatever Kubernetes says of it', () => 
 
 const status: EncStatus = {
   chain: { chainId: 'enc-test', height: 9, time: 0, policyHeight: 5 },
+  protocol: { version: 1, next: { version: 2, height: 79 } },
   end: null,
   validators: viewsOf(['v0', 'v1', 'v2'], [answer(0), answer(1, { halted: { since: 1_000, missing: [] } })]),
   regions: byRegion([node('US', false), node('EU', true), node('EU', true)]),
@@ -58,6 +59,7 @@ const status: EncStatus = {
 describe('statusText', () => {
   it.each([
     ['the halt', /block 9 of 1970-01-01T00:00:00.000Z, verified; halted since 1970-01-01T00:00:01/],
+    ['the version of the protocol', /protocol +version 1; 2 from block 79 on/],
     ['who is missing', /validators +2 of 3 running; v2 not heard/],
     ['policies with their height', /policies +sovereignty \(set of block 5\)/],
     ['defaults', /traffic rules +none: the defaults decide/],

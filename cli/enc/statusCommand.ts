@@ -2,7 +2,9 @@
 import type { Command } from 'commander';
 import { API_VERSION, KINDS, PLURALS, type Kind } from '../../api/labels.js';
 import { validatorsAt } from '../../chain/client/validatorsAt.js';
+import { governanceKeys, type ProtocolRecord } from '../../chain/governanceTypes.js';
 import { MemoryState } from '../../chain/ledger/memoryState.js';
+import { pendingUpgrade, protocolAt } from '../../chain/ledger/protocol/protocol.js';
 import { Overlay } from '../../chain/ledger/state.js';
 import { clusterEnd, END_KEYS, type ClusterEnd } from '../../chain/ledger/termination/clusterEnd.js';
 import type { NodeRecord, WorkloadRecord } from '../../chain/types.js';
@@ -24,6 +26,8 @@ interface Resource {
 }
 export interface EncStatus {
   chain: { chainId: string; height: number; time: number; policyHeight: number };
+  /** Of the ledger's rules; `next`: one that was voted for and is not in force yet. */
+  protocol: ProtocolRecord;
   /** null: none is in sight. */
   end: ClusterEnd | null;
   validators: ValidatorView[];
@@ -49,20 +53,21 @@ export function addStatusCommand(program: Command, print: Print): void {
 }
 
 async function gather({ client, endpoints, genesis }: OpenChain, flags: CommonFlags): Promise<EncStatus> {
-  const [validators, nodes, workloads, cluster, ending] = await Promise.all([
+  const [validators, nodes, workloads, cluster, records] = await Promise.all([
     validatorsAt(client, client.head().height + 1).then((names) => askValidators(endpoints, names)),
     client.listState<NodeRecord>('node/'),
     client.listState<WorkloadRecord>('workload/'),
     resourcesOf(flags),
-    Promise.all(END_KEYS.map(async (key) => ({ key, value: (await client.getState<object>(key)).value }))),
+    Promise.all([...END_KEYS, governanceKeys.protocol].map(async (key) => ({ key, value: (await client.getState<object>(key)).value }))),
   ]);
   const set = client.policySet();
   const { policyHeight, policies, rules, agreements } = set;
   const { height, timestamp, chainId } = client.head();
   const state = new Overlay(new MemoryState());
-  for (const { key, value } of ending) if (value) state.write(key, value);
+  for (const { key, value } of records) if (value) state.write(key, value);
   return {
     chain: { chainId, height, time: timestamp, policyHeight },
+    protocol: { version: protocolAt(state, height), next: pendingUpgrade(state, height) },
     end: clusterEnd(state, genesis) ?? null,
     validators,
     regions: byRegion(nodes.map(({ value }) => value)),
@@ -146,13 +151,14 @@ function endText({ state, cause, at }: ClusterEnd): string {
   return `the cluster ${said[state]}: ${cause}`;
 }
 
-export function statusText({ chain, end, validators, regions, policies, rules, agreements, exceptions, withoutObject: strays, resources, clusterFault }: EncStatus): string {
+export function statusText({ chain, protocol: { version, next }, end, validators, regions, policies, rules, agreements, exceptions, withoutObject: strays, resources, clusterFault }: EncStatus): string {
   const missing = validators.filter(({ state }) => state !== 'running');
   const halted = validators.find(({ haltedSince }) => haltedSince !== null)?.haltedSince;
   const inForce = agreements.filter(({ state }) => state === 'InForce').map(({ name }) => name);
   const ended = agreements.filter(({ state }) => state !== 'InForce').map(({ name, state }) => `${name} (${state})`);
   const overview = facts([
     ['chain', `${chain.chainId}, block ${chain.height} of ${timeOf(chain.time)}, verified${halted ? `; halted since ${timeOf(halted)}` : ''}`],
+    ['protocol', `version ${version}${next ? `; ${next.version} from block ${next.height} on` : ''}`],
     ...(end ? [['end', endText(end)] as [string, string]] : []),
     ['validators', `${validators.length - missing.length} of ${validators.length} running${missing.length > 0 ? `; ${missing.map(({ address, state }) => `${address} ${state}`).join(', ')}` : ''}`],
     ['policies', `${listOr(policies, 'none')} (set of block ${chain.policyHeight})`],

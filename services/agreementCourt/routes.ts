@@ -1,5 +1,6 @@
 // The court's API as a table: agreements (deploy, list, verify), cases, evidence, decisions, appeals; reading is proved, writing is relayed.
 import { otherChain } from '../../api/agreementSubject.js';
+import { showValue, type FieldError } from '../../api/fieldError.js';
 import type { AgreementSpec } from '../../api/index.js';
 import { API_VERSION } from '../../api/labels.js';
 import { schemaErrors } from '../../api/validate/schemaErrors.js';
@@ -106,12 +107,15 @@ export function courtRoutes(context: CourtContext): CourtRoute[] {
 const errorsOn = (chainId: string, agreement: Agreement) =>
   [...validateAgreement({ ...agreement, metadata: { name: agreement.spec.terms.name ?? agreement.metadata.name } }), ...otherChain(agreement.spec.terms, chainId)];
 
+/** A message is written to follow its value, and JSON leaves out one that is missing. */
+const readAlone = (error: FieldError): FieldError => (error.value === undefined ? { ...error, message: `${showValue(undefined)} ${error.message}` } : error);
+
 function verify(body: unknown, chainId: string): object {
   if (typeof body !== 'object' || body === null || Array.isArray(body)) throw new CourtError('BadRequest', 'the body is no Agreement spec', 'body');
   const agreement = { apiVersion: API_VERSION, kind: 'Agreement', metadata: { name: 'agreement' }, spec: body } as unknown as Agreement;
   const formless = formErrors(body);
   // All faults of a stranger's megabyte would be a hundred times as long.
-  const misshapen = formless.length > 0 ? formless : schemaErrors('Agreement', agreement, 'first');
+  const misshapen = formless.length > 0 ? formless : schemaErrors('Agreement', agreement, 'first').map(readAlone);
   const errors = misshapen.length > 0 ? misshapen : errorsOn(chainId, agreement);
   if (errors.length > 0) return { hash: null, errors, missing: [] };
   const spec = { ...agreement.spec, signatures: agreement.spec.signatures ?? [] };

@@ -98,6 +98,7 @@ describe('agreements are verified', () => {
   it('by their hash, what is wrong, and who has still to sign', async () => {
     const { body } = await ask('POST', '/v1/agreements/verify', sample('Agreement').spec);
     expect(body).toMatchObject({ hash: expect.stringMatching(/^[0-9a-f]{64}$/) as string, missing: ['processor'], errors: [{ path: expect.stringContaining('signatures') as string }] });
+    expect((await ask('POST', '/v1/agreements/verify', {})).body).toMatchObject({ errors: [{ path: 'spec.agreementId', message: 'nothing is given' }] });
     expect((await ask('POST', '/v1/agreements/verify', `{"terms":${DEEP}}`)).body).toMatchObject({ hash: null, errors: [{ message: 'nested more than 128 levels' }] });
     expect((await ask('POST', '/v1/agreements/verify', { ...sample('Agreement').spec, jurisdiction: '\ud800' })).body).toMatchObject({ hash: null, errors: [{ path: 'spec.jurisdiction' }] });
     expect((await ask('POST', '/v1/agreements/verify', {})).body).toMatchObject({ hash: null });

@@ -1,6 +1,6 @@
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { HeldBytes } from '../../api/heldBytes.js';
 import { unendingPost } from '../../api/testing/unendingPost.js';
 import { ChainError } from '../../chain/client/chainError.js';
@@ -9,7 +9,7 @@ import type { Payloads } from '../../chain/types.js';
 import { evaluateFlow } from '../../policy/trafficLight/evaluateFlow.js';
 import { aPolicy, aPolicySet, aRule, aTrafficRule } from '../../policy/testing/builders.js';
 import { createApp, MAX_BODY_BYTES } from './app.js';
-import { decide, type Decision } from './decide.js';
+import { decide, isStaleAt, type Decision } from './decide.js';
 import { createMetrics } from './metrics.js';
 import { MAX_BATCH, openApi } from './openApi.js';
 
@@ -18,6 +18,7 @@ let policies = aPolicySet({ rules: [yellow] });
 const submitted: Payloads['flow.decision'][] = [];
 let failures: unknown[] = [];
 const faults: unknown[] = [];
+let headAgeMs = 0;
 const client = {
   policySet: () => policies,
   submit: (_type: string, payload: unknown): Promise<Submission> => {
@@ -33,7 +34,7 @@ let url = '';
 beforeAll(async () => {
   const app = createApp({
     now: () => Date.UTC(2026, 5, 1, 12),
-    decide: ({ request, record }) => decide(request, record ?? true, { client: client as never, took: (ms) => took.push(ms) }),
+    decide: ({ request, record }) => decide(request, record ?? true, { client: client as never, took: (ms) => took.push(ms), isStale: () => isStaleAt(0, 2_000, headAgeMs) }),
     ready: () => true,
     status: () => Promise.resolve({ mode: 'real-time' }),
     metrics: createMetrics(),
@@ -48,6 +49,7 @@ afterAll(() => server.close());
 beforeEach(() => {
   submitted.length = 0;
   failures = [];
+  headAgeMs = 0;
   policies = aPolicySet({ rules: [yellow] });
 });
 
@@ -64,6 +66,15 @@ describe('POST /v1/decisions', () => {
     expect(body).toMatchObject({ state: 'Yellow', allowed: true, obligations: [{ type: 'notify', rule: 'eu-us' }], policyResult: { rule: 'eu-us' }, recorded: { receiptId: 'ab'.repeat(32), acknowledgements: 2 }, enforcementAction: null });
     expect(submitted).toEqual([{ request: body.request, verdict: evaluateFlow(policies, body.request) }]);
     expect(took.length).toBeGreaterThan(0);
+  });
+
+  it('decides nothing by itself when it has not seen a block for a minute: a rule may forbid the flow by now', async () => {
+    onTestFinished(() => void (faults.length = 0));
+    headAgeMs = 62_000;
+    expect(await post({ ...flow, record: false })).toMatchObject({ status: 200, body: { allowed: true } });
+    headAgeMs += 1;
+    expect(await post({ ...flow, record: false })).toMatchObject({ status: 503, body: { error: { code: 'StalePolicies' } } });
+    expect(await post(flow)).toMatchObject({ status: 200, body: { recorded: { acknowledgements: 2 } } });
   });
 
   it.each(['source', 'destination'] as const)('selects the namespace of the %s by its name, whatever its labels say', async (end) => {

@@ -4,7 +4,7 @@ import express, { type ErrorRequestHandler, type Express, type RequestHandler } 
 import { HeldBytes } from '../../api/heldBytes.js';
 import { ChainError } from '../../chain/client/chainError.js';
 import { ShapeError } from '../../receipts/shape.js';
-import type { Decision } from './decide.js';
+import { StalePolicies, type Decision } from './decide.js';
 import type { Metrics } from './metrics.js';
 import { MAX_BATCH, openApi } from './openApi.js';
 import { readRequest, type Asked } from './readRequest.js';
@@ -37,6 +37,7 @@ const UNREADABLE: Readonly<Record<number, Fault>> = {
 function faultOf(error: unknown): Fault {
   if (error instanceof ShapeError) return { status: 422, code: 'InvalidRequest', message: error.message };
   if (error instanceof ChainError) return { status: 503, code: error.details.refusal?.code ?? error.code, message: `not decided, because the decision could not be recorded: ${error.message}; try again when the validators answer` };
+  if (error instanceof StalePolicies) return { status: 503, code: error.code, message: `not decided, because ${error.message}` };
   const status = (error as { status?: unknown } | null)?.status;
   if (typeof status === 'number' && status >= 400 && status < 500) return UNREADABLE[status] ?? { status: 400, code: 'MalformedRequest', message: 'the body is no JSON object; send a flow with data, source and destination' };
   return { status: 500, code: 'InternalError', message: 'not decided, because the program failed; its log says why' };
@@ -79,7 +80,7 @@ export function createApp({ now, decide, ready, status, metrics, failed, held = 
   app.get('/v1/status', async (_request, response) => void response.json(await status()));
   app.get('/openapi.json', (_request, response) => void response.json(openApi));
   app.get('/healthz', (_request, response) => void response.send('ok'));
-  app.get('/readyz', (_request, response) => void response.status(ready() ? 200 : 503).send(ready() ? 'ok' : 'the chain is not followed yet'));
+  app.get('/readyz', (_request, response) => void response.status(ready() ? 200 : 503).send(ready() ? 'ok' : 'the chain is not followed'));
   app.get('/metrics', async (_request, response) => void response.type(metrics.registry.contentType).send(await metrics.registry.metrics()));
   app.use((_request, response) => void response.status(404).json({ error: { code: 'NotFound', message: `paths are ${Object.keys(openApi.paths).join(', ')}, /openapi.json, /healthz, /readyz and /metrics` } }));
 

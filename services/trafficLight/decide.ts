@@ -29,10 +29,25 @@ const POLICY_RACE = new Set(['VerdictMismatch', 'UnknownPolicyHeight', 'StalePol
 const ATTEMPTS = 3;
 const RACE_PAUSE_MS = 50;
 
+/** As long as validators take a verdict by policies that were replaced (docs/adr/0002). */
+const STALE_MS = 60_000;
+
+/** Whether the policies may have changed unseen: a block is due every `blockTimeMs`. Times are ms since the epoch. */
+export const isStaleAt = (headTime: number, blockTimeMs: number, now: number): boolean => now - headTime > blockTimeMs + STALE_MS;
+
+export class StalePolicies extends Error {
+  override readonly name = 'StalePolicies';
+  readonly code = 'StalePolicies';
+  constructor() {
+    super('no block has come for a minute, so the policies may have changed; see that this program reaches the validators and that its clock is right, or ask with "record": true');
+  }
+}
+
 export interface Deciding {
   client: Pick<ChainClient, 'policySet' | 'submit'>;
   /** Tells how long the decision itself took, ms. */
   took: (milliseconds: number) => void;
+  isStale: () => boolean;
 }
 
 function decisionOf(request: FlowRequest, verdict: Verdict, recorded: Decision['recorded']): Decision {
@@ -54,12 +69,13 @@ function decisionOf(request: FlowRequest, verdict: Verdict, recorded: Decision['
   };
 }
 
-/** Throws ChainError when a decision that is to be recorded cannot be: then there is none. */
-export async function decide(request: FlowRequest, record: boolean, { client, took }: Deciding): Promise<Decision> {
+/** Throws ChainError when a decision that is to be recorded cannot be, and StalePolicies for one that no validator would check: then there is none. */
+export async function decide(request: FlowRequest, record: boolean, { client, took, isStale }: Deciding): Promise<Decision> {
   for (let attempt = 1; ; attempt++) {
     const began = performance.now();
     const verdict = evaluateFlow(client.policySet(), request);
     took(performance.now() - began);
+    if (!record && isStale()) throw new StalePolicies();
     if (!record) return decisionOf(request, verdict, null);
     try {
       const { receiptId, acknowledgements } = await client.submit('flow.decision', { request, verdict });

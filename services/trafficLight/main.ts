@@ -13,7 +13,7 @@ import { loadKeyFile } from '../../chain/client/keyFile.js';
 import { untilReached } from '../../chain/client/untilReached.js';
 import { createApp } from './app.js';
 import { readConfig, type TrafficLightConfig } from './config.js';
-import { decide } from './decide.js';
+import { decide, isStaleAt, StalePolicies } from './decide.js';
 import { createMetrics } from './metrics.js';
 
 const ASK_SERVICE_MS = 1_000;
@@ -42,23 +42,25 @@ async function run(config: TrafficLightConfig): Promise<void> {
     metrics.seconds.observe(milliseconds / 1_000);
     if (milliseconds > config.decisionLatencyMs) metrics.slow.inc();
   };
+  const isStale = () => isStaleAt(client.head().timestamp, config.genesis.consensus.blockTimeMs, Date.now());
   let ready = false;
   const app = createApp({
     now: Date.now,
     async decide({ request, record }) {
       const recording = record ?? config.pipelineMode === 'real-time';
-      const decision = await decide(request, recording, { client, took });
+      const decision = await decide(request, recording, { client, took, isStale });
       metrics.decisions.inc({ light: decision.state, recorded: String(recording) });
       logger.debug('decided', { decisionId: request.decisionId, state: decision.state, receiptId: decision.recorded?.receiptId });
       return decision;
     },
-    ready: () => ready,
+    // What is recorded is decided also while the chain is halted.
+    ready: () => ready && (config.pipelineMode === 'real-time' || !isStale()),
     async status() {
       const [biso, court] = await Promise.all([reachable(config.bisoEndpoint), reachable(config.courtEndpoint)]);
       return { mode: config.pipelineMode, chainId: client.chainId, policyHeight: ready ? client.policySet().policyHeight : null, decisionLatencyMs: config.decisionLatencyMs, biso, court };
     },
     metrics,
-    failed: (error) => void logger.error('no decision', { code: error instanceof ChainError ? error.code : 'InternalError', reason: reasonOf(error) }),
+    failed: (error) => void logger.error('no decision', { code: error instanceof ChainError || error instanceof StalePolicies ? error.code : 'InternalError', reason: reasonOf(error) }),
   });
   const server = http.createServer(LIMITS, oneAtATime(app));
   shareConnections(server, MAX_CONNECTIONS);

@@ -7,6 +7,21 @@ import { EndpointPool } from '../../client/endpointPool.js';
 import { DEFAULT_TIMING } from '../../client/timing.js';
 import { forwardSigned } from './forwardSigned.js';
 
+/** Of a relay whose log has 400 entries. */
+const through = (pool: object, timeoutMs = 1_000) => ({ pool: pool as EndpointPool, timeoutMs, reaches: (size: number) => Promise.resolve(size <= 400) });
+
+it.each([
+  [['400'], 200, /^log\n400\n/],
+  [['401'], 503, /does not have the entries/],
+  [['9999', 'many', '399'], 200, /^log\n399\n/],
+])('of checkpoints with the sizes %j, it gives only one whose tiles it has', async (sizes, status, text) => {
+  const ordered = () => sizes.map((size) => ({ transport: { text: () => Promise.resolve({ status: 200, type: 'text/plain', body: `log\n${size}\nroot\n` }) } }));
+  const response = { writeHead: vi.fn(), end: vi.fn() };
+  forwardSigned(through({ ordered }), () => undefined, { add: vi.fn() } as unknown as HeldBytes)({ method: 'GET', url: '/v1/log/checkpoint', headers: {} } as IncomingMessage, response as unknown as ServerResponse);
+  await vi.waitFor(() => expect(response.end).toHaveBeenCalledWith(expect.stringMatching(text)));
+  expect(response.writeHead).toHaveBeenCalledWith(status, expect.objectContaining({ 'cache-control': 'no-cache' }));
+});
+
 it.each([
   [[99, 200], 200],
   [[102, 404], 404],
@@ -19,7 +34,7 @@ it.each([
   [[503, 400], 400],
 ])('of answers with the statuses %j, it gives %i', async (statuses, status) => {
   const ordered = () => statuses.map((one) => ({ transport: { text: () => Promise.resolve({ status: one, type: 'text/plain', body: 'x' }) } }));
-  const server = createServer(forwardSigned({ ordered } as unknown as EndpointPool, 1_000, () => undefined, new HeldBytes()));
+  const server = createServer(forwardSigned(through({ ordered }), () => undefined, new HeldBytes()));
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   onTestFinished(() => void server.close());
   expect((await fetch(`http://127.0.0.1:${(server.address() as AddressInfo).port}/v1/halt`)).status).toBe(status);
@@ -27,14 +42,14 @@ it.each([
 
 it.each(['/v1/receipts/../blocks/1', '/v1/receipts/%2e%2e/blocks/1', '/v1/receipts/..\\blocks'])('passes on no %s', (url) => {
   const own = vi.fn();
-  forwardSigned({} as EndpointPool, 1_000, own, new HeldBytes())({ method: 'GET', url } as IncomingMessage, {} as ServerResponse);
+  forwardSigned(through({}), own, new HeldBytes())({ method: 'GET', url } as IncomingMessage, {} as ServerResponse);
   expect(own).toHaveBeenCalledOnce();
 });
 
 it('counts an answer that is not taken', async () => {
   const ordered = () => [{ transport: { text: () => Promise.resolve({ status: 200, type: 'text/plain', body: 'x' }) } }];
   const [add, response] = [vi.fn(), { writeHead: vi.fn(), end: vi.fn(), writableLength: 7 } as unknown as ServerResponse];
-  forwardSigned({ ordered } as unknown as EndpointPool, 1_000, () => undefined, { add } as unknown as HeldBytes)({ method: 'GET', url: '/v1/receipts?name=a.b', headers: {} } as IncomingMessage, response);
+  forwardSigned(through({ ordered }), () => undefined, { add } as unknown as HeldBytes)({ method: 'GET', url: '/v1/receipts?name=a.b', headers: {} } as IncomingMessage, response);
   await vi.waitFor(() => expect(add).toHaveBeenCalledWith(response, 7));
 });
 
@@ -48,7 +63,7 @@ it.each([
   let asked = 0;
   for (const [index, server] of servers.entries()) {
     server.on('request', () => (asked += 1));
-    server.on('request', forwardSigned(new EndpointPool(urls.toSpliced(index, 1), DEFAULT_TIMING), DEFAULT_TIMING.requestMs, () => undefined, new HeldBytes()));
+    server.on('request', forwardSigned(through(new EndpointPool(urls.toSpliced(index, 1), DEFAULT_TIMING), DEFAULT_TIMING.requestMs), () => undefined, new HeldBytes()));
     onTestFinished(() => server.close().closeAllConnections());
   }
   expect([(await fetch(`${urls[0]}/v1/halt`)).status, asked]).toEqual([503, times]);

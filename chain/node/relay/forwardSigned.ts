@@ -8,6 +8,7 @@ import { ApiError } from '../api/apiError.js';
 
 /** No dot, percent sign or backslash in the path: "receipts/../blocks" would be asked as another. */
 const SIGNED = /^\/v1\/(receipts(\/[\w/-]*)?(\?|$)|log\/checkpoint$|halt$)/;
+const CHECKPOINT = '/v1/log/checkpoint';
 /** The header that names the relays that a request has come through: they may follow each other. */
 const PASSED = 'bpci-relays';
 /** Each may ask all that it follows, so the requests multiply with each. */
@@ -19,25 +20,32 @@ interface Answer {
   body: string;
 }
 
+export interface Forwarding {
+  pool: EndpointPool;
+  timeoutMs: number;
+  /** Whether the relay's own log has so many entries, at once or in a moment. */
+  reaches: (logSize: number) => Promise<boolean>;
+}
+
 /** Everything else goes to `own`. */
-export function forwardSigned(pool: EndpointPool, timeoutMs: number, own: RequestListener, held: HeldBytes): RequestListener {
+export function forwardSigned(forwarding: Forwarding, own: RequestListener, held: HeldBytes): RequestListener {
   const self = randomUUID();
   return (request, response) => {
     const { method, url = '' } = request;
     if (method !== 'GET' || !SIGNED.test(url)) return own(request, response);
     const reply = ({ status, type, body }: Answer): void => {
-      response.writeHead(status, { 'content-type': type, 'content-length': Buffer.byteLength(body) });
+      response.writeHead(status, { 'content-type': type, 'content-length': Buffer.byteLength(body), 'cache-control': 'no-cache' });
       response.end(body);
       held.add(response, response.writableLength);
     };
     const passed = request.headers[PASSED]?.toString().split(',') ?? [];
     if (passed.includes(self) || passed.length >= MAX_RELAYS) return reply(notYet(`no validator answers within ${MAX_RELAYS} relays; try again, or ask one of them`));
-    void ask(pool, url, timeoutMs, { [PASSED]: [...passed, self].join(',') }).then(reply);
+    void ask(forwarding, url, { [PASSED]: [...passed, self].join(',') }).then(reply);
   };
 }
 
 /** The best first, until one has what is asked for; else the refusal that tells most. */
-async function ask(pool: EndpointPool, path: string, timeoutMs: number, headers: Record<string, string>): Promise<Answer> {
+async function ask({ pool, timeoutMs, reaches }: Forwarding, path: string, headers: Record<string, string>): Promise<Answer> {
   const refusals: Answer[] = [];
   const refusal = (code: number) => refusals.find(({ status }) => status === code);
   const absent = () => refusal(GONE) ?? refusal(404);
@@ -46,8 +54,10 @@ async function ask(pool: EndpointPool, path: string, timeoutMs: number, headers:
     const answer = await transport.text(path, absent() ? Math.ceil(timeoutMs / 3) : timeoutMs, headers).catch(() => undefined);
     // Node's client takes any three digits for a status; its server throws at some.
     if (!answer || answer.status < 200 || answer.status >= 600) continue;
-    if (answer.status === 200) return answer;
-    refusals.push(answer);
+    if (answer.status !== 200) refusals.push(answer);
+    // Its reader asks here for the tiles next. The size is a checkpoint's second line.
+    else if (path !== CHECKPOINT || (await reaches(Number(answer.body.split('\n', 2)[1])))) return answer;
+    else refusals.push(notYet('this relay does not have the entries of the newest checkpoint yet; try again, or ask a validator'));
   }
   return absent() ?? refusal(400) ?? refusals[0] ?? notYet('no validator answers this relay at the moment; try again, or ask one of them');
 }

@@ -42,6 +42,8 @@ import { keepingUp, type Look } from './keepingUp.js';
 
 /** What it serves at rest is so much older than what the validators have, by blocks that change nothing but who was heard when. */
 const HOLD_MS = 9_000;
+/** For the blocks of a checkpoint that it is to pass on. */
+const REACH_MS = 1_000;
 /** Why a stream is left although nothing is wrong with it. */
 const ASK_ANEW = 'it is asked for in another way';
 /** Between two tries while no validator answers; each leaves a line in the log. */
@@ -113,7 +115,7 @@ export class Relay {
       this.#chain = await ChainState.open(files.blocks, genesis, changes);
       // For export and replay; only now is it known to be that of the chain here.
       if (!existsSync(files.genesis)) await replaceFile(disk, files.genesis, utf8(`${JSON.stringify(genesis, null, 2)}\n`), 0o644);
-      const listener = apiListener(this.#context(), (own, held) => forwardSigned(this.#pool, DEFAULT_TIMING.requestMs, own, held));
+      const listener = apiListener(this.#context(), (own, held) => forwardSigned({ pool: this.#pool, timeoutMs: DEFAULT_TIMING.requestMs, reaches: (size) => this.#reaches(size) }, own, held));
       this.#servers.push(await listen(listener, { ...api, flag: '--api-port' }));
       this.#servers.push(await listenForMetrics(this.#metrics, () => this.status(), metrics));
     } catch (error) {
@@ -329,6 +331,23 @@ export class Relay {
     for (const listener of this.#listeners) listener(height);
   }
 
+  #onCommit(listener: (height: number) => void): () => void {
+    this.#listeners.add(listener);
+    this.#askAnewIfChanged();
+    return () => this.#listeners.delete(listener);
+  }
+
+  /** To listen has the blocks sent that are held back. */
+  async #reaches(logSize: number): Promise<boolean> {
+    const isThere = () => this.#chain.header.logSize >= logSize;
+    if (isThere()) return true;
+    let leave!: () => void;
+    const reached = new Promise<void>((resolve) => (leave = this.#onCommit(() => void (isThere() && resolve()))));
+    await Promise.race([reached, sleep(REACH_MS, undefined, { ref: false })]);
+    leave();
+    return isThere();
+  }
+
   #context(): ApiContext {
     return {
       genesis: this.config.genesis,
@@ -342,11 +361,7 @@ export class Relay {
       haltStatement: () => undefined,
       checkpoint: () => undefined,
       submit: (transactions) => Promise.resolve({ acknowledgements: [], refusals: transactions.map(notHere) }),
-      onCommit: (listener) => {
-        this.#listeners.add(listener);
-        this.#askAnewIfChanged();
-        return () => this.#listeners.delete(listener);
-      },
+      onCommit: (listener) => this.#onCommit(listener),
       report: (error, request) => this.hooks.logger.error('a request failed', { code: 'Internal', request, error: error instanceof Error ? error.stack : String(error) }),
     };
   }
