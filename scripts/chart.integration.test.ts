@@ -4,6 +4,7 @@ import os from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parseAllDocuments } from 'yaml';
+import { parseSettings } from '../cli/bpci/cluster/settings.js';
 import { ensureBinaries } from '../e2e/cluster/build/ensureBinaries.js';
 import { programEnvironment, providerContext } from '../e2e/cluster/config.js';
 import { startControlPlane, type ControlPlane } from '../e2e/cluster/controlPlane.js';
@@ -40,8 +41,8 @@ describe('with validators of other parties', () => {
     const { stdout } = await render({ replicas: 1, external: [partner('b', { apiPort: 8_001 }), partner('c'), partner('d')] });
     expect(stdout).toContain('--chain-endpoints=http://mainnet-validator-0.mainnet-members:21001,http://b.example:8001\n');
     expect(stdout).toContain('{ protocol: TCP, port: 8001 }');
-    // Not of the ceremony's settings, which name every field that they know.
-    expect(stdout).not.toContain('"apiPort"');
+    const settings = parseAllDocuments(stdout).map((document) => (document.toJSON() as { data?: Record<string, string> } | null)?.data?.['settings.json']).find(Boolean);
+    expect(parseSettings(JSON.parse(settings!), 'the chart').validators.map(({ apiPort }) => apiPort)).toEqual([undefined, 8_001, undefined, undefined]);
   });
 
   it('reaches one at an IPv6 address, and is reached by it', async () => {
@@ -59,6 +60,16 @@ describe('with validators of other parties', () => {
     const { stdout } = await render({ replicas, external: ['b', 'c', 'd'].map((name) => partner(name, { apiPort: 8_001 })) });
     expect(stdout).toContain(`(bpci_validator_missing == 1) > ${others}`);
   });
+});
+
+it.each([
+  [{}, ['runAsUser: 65532', 'runAsGroup: 65532', 'fsGroup: 65532']],
+  [{ runAsUser: 1_000_680_000, runAsGroup: 0, fsGroup: null }, ['runAsUser: 1000680000', 'runAsGroup: 0']],
+  [{ runAsUser: null, runAsGroup: null, fsGroup: null }, []],
+])('with podSecurityContext %j, pods have the ids %j and no others', async (ids, lines) => {
+  const { stdout } = await template(chart, '--set-json', `podSecurityContext=${JSON.stringify(ids)}`, '--set', 'resolver.replicas=1');
+  expect(stdout).toContain('runAsNonRoot: true');
+  expect(new Set(stdout.match(/(?<=^ +)(runAsUser|runAsGroup|fsGroup): .*/gm))).toEqual(new Set(lines));
 });
 
 it('lets the API server call the webhooks by pods of its own, as on AKS and GKE, whatever its addresses are', async () => {

@@ -1,6 +1,7 @@
 // Key files: JSON {publicKey, privateKey} that only their owner may read; Ed25519 for accounts, BLS for nodes, one of each for validators.
-import { closeSync, fchmodSync, fsyncSync, openSync, statSync, writeSync, type Stats } from 'node:fs';
+import { closeSync, existsSync, fchmodSync, fsyncSync, openSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync, type Stats } from 'node:fs';
 import { randomBytes } from 'node:crypto';
+import path from 'node:path';
 import { FileFault, readFault, readTextFile, writeFault } from '../../api/textFile.js';
 import { bls } from '../../crypto/bls.js';
 import { ed25519FromSeed } from '../../crypto/ed25519.js';
@@ -27,7 +28,7 @@ const OWNER_ONLY = 0o600;
 const accountShape: Shape<AccountKey> = object({ publicKey: hex(32), privateKey: hex(32) });
 const nodeShape: Shape<NodeKey> = object({ publicKey: hex(48), privateKey: hex(32) });
 const validatorShape: Shape<ValidatorKeys> = object({ ed25519: accountShape, bls: nodeShape });
-const signerShape: Shape<AccountKey> = (value, path) => (value instanceof Object && 'ed25519' in value ? validatorShape(value, path).ed25519 : accountShape(value, path));
+const signerShape: Shape<AccountKey> = (value, at) => (value instanceof Object && 'ed25519' in value ? validatorShape(value, at).ed25519 : accountShape(value, at));
 
 export function createNodeKey(): NodeKey {
   const privateKey = bls.keyFromSeed(randomBytes(32));
@@ -50,12 +51,26 @@ export function loadValidatorKeys(file: string): ValidatorKeys {
 }
 
 /** Durable when it returns; an existing file is never overwritten. Throws ChainError 'BadKeyFile'. */
-export function writeKeyFile(file: string, key: AccountKey | NodeKey): void {
+export const writeKeyFile = (file: string, key: AccountKey | NodeKey): void => writePrivate(file, `${JSON.stringify(key, null, 2)}\n`);
+
+/** The kubelet opens all files of a volume to the pod's group (fsGroup) when that is another than before, and the image has no chmod. Written anew, for they may be another user's. Throws ChainError 'BadKeyFile'. */
+export function keepKeysPrivate(folder: string): void {
+  const files = (existsSync(folder) ? readdirSync(folder) : []).filter((name) => name.endsWith('.key')).map((name) => path.join(folder, name));
+  for (const file of files.filter((one) => isOpenToOthers(statSync(one)))) {
+    rmSync(`${file}.new`, { force: true });
+    writePrivate(`${file}.new`, readFileSync(file));
+    renameSync(`${file}.new`, file);
+  }
+}
+
+const isOpenToOthers = (stat: Stats): boolean => !stat.isDirectory() && (stat.mode & 0o077) !== 0;
+
+function writePrivate(file: string, content: string | Uint8Array): void {
   try {
     const descriptor = openSync(file, 'wx', OWNER_ONLY);
     try {
       fchmodSync(descriptor, OWNER_ONLY);
-      writeSync(descriptor, `${JSON.stringify(key, null, 2)}\n`);
+      writeFileSync(descriptor, content);
       fsyncSync(descriptor);
     } finally {
       closeSync(descriptor);
@@ -85,7 +100,7 @@ function mustBePrivate(file: string): void {
   } catch (cause) {
     throw bad(file, `cannot be read: ${readFault(cause)}; name the file that was made with the key`, cause);
   }
-  if (!stat.isDirectory() && (stat.mode & 0o077) !== 0) throw bad(file, `has mode 0${(stat.mode & 0o777).toString(8)}, others may read it; run: chmod 600 ${file}`);
+  if (isOpenToOthers(stat)) throw bad(file, `has mode 0${(stat.mode & 0o777).toString(8)}, others may read it; run: chmod 600 ${file}`);
 }
 
 const accountKeyIn = (file: string, key: AccountKey): AccountKey => belonging(file, key, ed25519FromSeed(key.privateKey).publicKey);

@@ -13,7 +13,7 @@ export interface TrustFlags extends Omit<ChainFlags, 'endpoints'> {
 }
 
 /** What was made on another chain fails like what was forged. `code` of a receipt or history that does not verify. */
-export const trustCure = (code: string | undefined): string => (code === 'WrongChain' || code === 'WrongValidators' ? '; is --genesis (or --validator-set) of the same chain?' : '');
+export const trustCure = (code: string | undefined): string => (code === 'WrongChain' || code === 'WrongValidators' ? '; is --genesis (or --validator-set, or --validator-changes) of the same chain?' : '');
 
 function checked(flag: string, set: ValidatorSet): ValidatorSet {
   const verdict = checkValidatorSet(set);

@@ -2,6 +2,7 @@
 import os from 'node:os';
 import path from 'node:path';
 import { Command, InvalidArgumentError, Option } from 'commander';
+import { keepKeysPrivate } from '../../chain/client/keyFile.js';
 import { ConfigError, HelpShown, parseFlags } from '../config.js';
 import { Controller } from '../runtime/controller.js';
 import { describeError } from '../../kube/describeError.js';
@@ -62,6 +63,7 @@ function readFlags(arguments_: readonly string[]): Flags {
 
 async function run({ kubeconfig, node: name, namespace, chainId, nodesFile, nodeKeys: folder, networkBandwidth, toSign, tpm, keepBack, logLevel }: Flags): Promise<void> {
   const named = new Map(nodesFile === undefined ? [] : readNodePlaces(nodesFile).map((place) => [place.name, place]));
+  keepKeysPrivate(folder);
   const key = nodeKeys(path.resolve(folder), [name]).get(name)!;
   const logger = createLogger('enc-node-offer', logLevel);
   const metrics = createMetrics();

@@ -69,7 +69,7 @@ app.kubernetes.io/component: {{ .component }}
 {{- $pod := printf "%s-validator-%d" $name $i -}}
 {{- $validators = append $validators (dict "name" $pod "host" (include "mainnet.host" (dict "root" $root "pod" $pod))) -}}
 {{- end -}}
-{{- range .Values.validators.external -}}{{- $validators = append $validators (omit . "apiPort") -}}{{- end -}}
+{{- $validators = concat $validators .Values.validators.external -}}
 {{- $accounts := list -}}
 {{- range $i := until (int .Values.operator.replicas) -}}
 {{- $pod := printf "%s-operator-%d" $name $i -}}
@@ -98,9 +98,11 @@ app.kubernetes.io/component: {{ .component }}
 
 {{- define "mainnet.podSecurity" -}}
 runAsNonRoot: true
-runAsUser: 65532
-runAsGroup: 65532
-fsGroup: 65532
+{{- range $name, $id := .Values.podSecurityContext }}
+{{- if not (kindIs "invalid" $id) }}
+{{ $name }}: {{ int64 $id }}
+{{- end }}
+{{- end }}
 # Kept as they are after the first mount: key files must stay readable by their owner alone.
 fsGroupChangePolicy: OnRootMismatch
 seccompProfile: { type: RuntimeDefault }

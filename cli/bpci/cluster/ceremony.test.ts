@@ -161,6 +161,14 @@ describe('a member', () => {
     expect(loadNodeConfig(path.join(folder, 'lost')).name).toBe(`v-0-${key.slice(0, 8)}`);
   });
 
+  it('whose volume was lost asks the validators of other parties, too: it may be the only one here', async () => {
+    const genesis = assembleGenesis(settings, identities, generateEd25519());
+    const { port, close } = await answering(() => ({ value: JSON.stringify({ name: 'any', roles: ['validator'] }) }));
+    const partner = { name: 'v-1', host: '127.0.0.1', apiPort: port, keys: genesis.validatorSet.validators[1]! };
+    const home = await openHome(path.join(folder, 'lost-alone'), 'validator', 'v-0', { ...settings, ports: { ...settings.ports, api: 1 }, validators: [{ name: 'v-0', host: '127.0.0.1' }, partner] });
+    expect(await home.accept(genesis).finally(close)).toMatch(/^v-0-[0-9a-f]{8} is not in the genesis/);
+  });
+
   it('whose volume was lost does so too if it came after the genesis; one whose name is free starts at once', async () => {
     const genesis = assembleGenesis(settings, identities, generateEd25519());
     let value: string | null = null;

@@ -1,12 +1,12 @@
 // The home of one pod of the mainnet, on its own volume: its key, made once and never shown, the genesis that it found itself in, and a validator's node.json.
-import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
-import { EVERYWHERE } from '../../../api/listen.js';
+import { EVERYWHERE, hostAndPort } from '../../../api/listen.js';
 import { generateEd25519, type Ed25519KeyPair } from '../../../crypto/ed25519.js';
 import { STEPS_PATH } from '../../../chain/client/answers.js';
 import { homeFiles, type NodeFile } from '../../../chain/node/config.js';
 import { createFile, disk, makeDirectory, replaceFile } from '../../../chain/node/storage/durableFile.js';
-import { loadKeyFile, loadValidatorKeys, type ValidatorKeys } from '../../../chain/client/keyFile.js';
+import { keepKeysPrivate, loadKeyFile, loadValidatorKeys, type ValidatorKeys } from '../../../chain/client/keyFile.js';
 import { encodeKeyFile, generateValidatorKeys } from '../../../chain/node/validatorKeys.js';
 import { stateKeys, type AccountRecord, type Genesis } from '../../../chain/types.js';
 import type { SetStep } from '../../../receipts/types.js';
@@ -35,7 +35,7 @@ export interface Home {
 
 export async function openHome(directory: string, kind: MemberKind, name: string, settings: ClusterSettings): Promise<Home> {
   await makeDirectory(disk, directory);
-  for (const folder of [directory, path.join(directory, NODE_KEYS)].filter((one) => existsSync(one))) await keepKeysPrivate(folder);
+  for (const folder of [directory, path.join(directory, NODE_KEYS)]) keepKeysPrivate(folder);
   const member = kind === 'validator' ? await validatorHome(directory, name, settings) : await accountHome(directory, name, settings);
   const file = homeFiles(directory).genesis;
   const keep = async (genesis: Genesis) => {
@@ -51,12 +51,6 @@ export async function openHome(directory: string, kind: MemberKind, name: string
       return said;
     },
   };
-}
-
-/** The kubelet opens all files of a restored volume to the pod's group (fsGroup), and the image has no chmod. Written anew, for they may be another user's. */
-async function keepKeysPrivate(folder: string): Promise<void> {
-  const keys = readdirSync(folder).filter((name) => name.endsWith('.key')).map((name) => path.join(folder, name));
-  for (const file of keys) if ((statSync(file).mode & 0o077) !== 0) await replaceFile(disk, file, readFileSync(file));
 }
 
 type Member = Pick<Home, 'identity' | 'accept'>;
@@ -113,17 +107,23 @@ async function accountHome(directory: string, name: string, settings: ClusterSet
   };
 }
 
+/** Those of other parties too: the only one here may be the one that has lost its volume. */
+const whoAnswers = (settings: ClusterSettings): string[] => [
+  ...endpointsOf(settings).map(({ url }) => url),
+  ...settings.validators.flatMap(({ host, apiPort }) => (apiPort === undefined ? [] : `http://${hostAndPort({ host, port: apiPort })}`)),
+];
+
 /** One that the genesis does not have: the validators can give a role to a new key. Who only claims it is refused by the chain. */
 async function accountSince(settings: ClusterSettings, publicKey: string): Promise<AccountRecord | undefined> {
   const record = `/v1/state?key=${stateKeys.account(publicKey)}`;
-  const answers = await Promise.all(endpointsOf(settings).map(({ url }) => ask<{ value: string | null }>(url, record).catch(() => ({ value: null }))));
+  const answers = await Promise.all(whoAnswers(settings).map((url) => ask<{ value: string | null }>(url, record).catch(() => ({ value: null }))));
   const found = answers.find(({ value }) => value !== null)?.value;
   return found ? (JSON.parse(found) as AccountRecord) : undefined;
 }
 
 /** Who has this name in the set that came last, if any came after that of the genesis. */
 async function memberSince(settings: ClusterSettings, name: string): Promise<SetStep['set']['validators'][number] | undefined> {
-  const answers = await Promise.all(endpointsOf(settings).map(({ url }) => ask<{ steps?: SetStep[] }>(url, STEPS_PATH).then(({ steps = [] }) => steps, () => [])));
+  const answers = await Promise.all(whoAnswers(settings).map((url) => ask<{ steps?: SetStep[] }>(url, STEPS_PATH).then(({ steps = [] }) => steps, () => [])));
   return answers.toSorted((a, b) => b.length - a.length)[0]?.at(-1)?.set.validators.find(({ address }) => address === name);
 }
 

@@ -16,6 +16,8 @@ export interface ValidatorMember {
   host: string;
   /** Of its peer links, where it is not `ports.peer`. */
   peerPort?: number;
+  /** Of a validator outside the cluster, if it may be asked from here. */
+  apiPort?: number;
   /** Of a validator outside the cluster, which takes no part in the ceremony itself. */
   keys?: PublicValidatorKeys;
 }
@@ -52,7 +54,7 @@ const shape: Shape<ClusterSettings> = object({
   validators: array(
     object(
       { name, host: text(1, 253) },
-      { peerPort: port, keys: object({ blsPublicKey: hex(48), blsProofOfPossession: hex(96), ed25519PublicKey: hex(32) }) },
+      { peerPort: port, apiPort: port, keys: object({ blsPublicKey: hex(48), blsProofOfPossession: hex(96), ed25519PublicKey: hex(32) }) },
     ) as Shape<ValidatorMember>,
     1,
     100,

@@ -25,7 +25,7 @@ const NODES_WITHIN_MS = 20_000;
 const PARTIES = ['bank', 'processor'];
 /** Prints a line and waits; the chart's image has node and nothing else. */
 const COMMAND = ['/usr/bin/node', '-e', "console.log('running');process.on('SIGTERM',()=>process.exit(0));setInterval(()=>{},1e6)"];
-const RESTRICTED = { allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, runAsNonRoot: true, runAsUser: 65_532, capabilities: { drop: ['ALL'] }, seccompProfile: { type: 'RuntimeDefault' } };
+const RESTRICTED = { allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, runAsNonRoot: true, capabilities: { drop: ['ALL'] }, seccompProfile: { type: 'RuntimeDefault' } };
 
 export interface InClusterStory extends StoryContext {
   /** Regions of the nodes that are committed and ready. */
