@@ -101,7 +101,7 @@ export class Leadership {
       return over;
     });
     // Another may reach the validators.
-    await Promise.race([over, leading, starting.then(() => chainLost(client, turn.signal))]).catch((error: unknown) => this.#cannot(error));
+    await Promise.race([over, leading, starting.then(() => chainLost(client, () => operator.isUnanswered, turn.signal))]).catch((error: unknown) => this.#cannot(error));
     turn.abort();
     await Promise.race([operator.stop(), sleep(this.graceMs)]);
     // What has not ended waits for the API server, or for a block: it changes nothing in the cluster any more.

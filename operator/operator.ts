@@ -149,6 +149,8 @@ export class Operator {
   async start(): Promise<void> {
     const { client, books } = this.options;
     await Promise.all([...this.#informers.all.map((informer) => informer.start()), books.start(), this.#journal.resume()]);
+    // One that was cut off while it stood by would enforce policies that are gone.
+    await client.catchUp();
     const { height } = client.head();
     const [nodes, beats] = await Promise.all([client.listState<NodeRecord>(stateKeys.node('')), client.listState<{ name: string; time: number }>(stateKeys.beat(''))]);
     this.#lostNodes.begin(nodes.map(({ value }) => value), beats.map(({ value }) => value), height);
@@ -170,6 +172,10 @@ export class Operator {
       this.#watch.everything();
     }, SWEEP_MS);
     this.#listening = setInterval(() => this.#declareSilent(), SILENCE_MS);
+  }
+
+  get isUnanswered(): boolean {
+    return this.#chain.isUnanswered;
   }
 
   /** Begins no pass any more, and resolves when those in flight are over. The copies of the cluster go on. */

@@ -18,6 +18,16 @@ const pinnedTo = (region: string) =>
   testPod({ spec: { schedulerName: 'enc-scheduler', nodeSelector: { [LABELS.region]: region }, containers: [{ name: 'main', image: 'demo:1' }] } });
 
 describe('answerValidating', () => {
+  it.each([
+    ['a pod where it knows of no enforcement', { namespace: 'free', object: testPod() }, false],
+    ['a dry run', { object: pinnedTo('EU'), dryRun: true }, false],
+    ['a pod in kube-system', { namespace: 'kube-system', object: testPod() }, true],
+  ])('when it knows that it has missed policies, lets through only what holds nobody up: %s', async (_name, request, allowed) => {
+    expect((await answerValidating(testRequest(request), testContext())).answer.allowed).toBe(true);
+    const { answer, decision, detail } = await answerValidating(testRequest(request), { ...testContext(), missed: () => 'no block since 100' });
+    expect([answer.allowed, decision, detail]).toEqual([allowed, 'failed', 'no block since 100']);
+  });
+
   it('allows with a receipt, and tells the audit log by which policies', async () => {
     const context = testContext();
     const answered = await answerValidating(testRequest({ object: pinnedTo('EU') }), context);

@@ -161,6 +161,8 @@ export async function answerValidating(request: AdmissionRequest, context: Check
   try {
     const registration = registrationFor(request.resource.group, request.resource.resource, request.subResource);
     if (!registration) return notRegistered(request);
+    const missed = context.missed();
+    if (missed !== undefined) throw new ChainError('Unreachable', missed);
     const recorded = await decide(request, registration, context);
     if (recorded === null) return { answer: allowQuietly, decision: 'not-concerned', code: 'NotConcerned' };
     if (recorded.verdict.decision === 'allow') return answerOf(recorded, { warnings: (await registration.warn?.(request, context)) ?? [] });

@@ -22,6 +22,7 @@ import { ConfigError, readConfig, type WebhookConfig } from './config.js';
 import { liveObjects } from './liveObjects.js';
 import { createLogger, type Logger } from './logger.js';
 import { createMetrics } from './metrics.js';
+import { LOOK_EVERY_MS, MissedPolicies } from './missedPolicies.js';
 import { PlacementBook } from './placementBook.js';
 import { watchNamespaces } from './namespaces.js';
 import { watchPersonalNames } from './personal/openingSecrets.js';
@@ -61,8 +62,9 @@ async function run(config: WebhookConfig): Promise<void> {
   const metrics = createMetrics();
   const api = openApi(config.kubeconfig);
   const client = openChain(config, logger);
+  const missed = new MissedPolicies({ api, client, logger, blockTimeMs: config.genesis.consensus.blockTimeMs, now: Date.now });
   let ready = false;
-  const health = createHealthServer({ notReady: () => (ready ? undefined : 'the chain is not followed yet'), metrics: () => metrics.registry.metrics() });
+  const health = createHealthServer({ notReady: () => (ready ? missed.fault : 'the chain is not followed yet'), metrics: () => metrics.registry.metrics() });
   await listen(health, { host: config.host, port: config.metricsPort, flag: '--metrics-port' }, badConfig);
 
   const namespaces = watchNamespaces(api, logger, metrics);
@@ -71,6 +73,7 @@ async function run(config: WebhookConfig): Promise<void> {
   client.onBlock((block) => placements.note(block));
   const context: CheckContext = {
     client,
+    missed: () => missed.fault,
     placements,
     persons: persons.names,
     namespaceLabels: (name, now) => namespaces.labels(name, now),
@@ -111,6 +114,7 @@ async function run(config: WebhookConfig): Promise<void> {
   for (const signal of ['SIGTERM', 'SIGINT'] as const) process.on(signal, () => void stop());
 
   await Promise.all([followChain(client, logger), namespaces.start(), persons.start()]);
+  setInterval(() => void missed.look(), LOOK_EVERY_MS);
   // What is not registered is not asked, so it is not ready either.
   await upkeep.begin(stopping.signal);
   ready = true;

@@ -11,7 +11,7 @@ import { BlockReader } from './blockReader.js';
 import { ChainError } from './chainError.js';
 import { silentLogger, type ClientLogger } from './clientLogger.js';
 import { EndpointPool } from './endpointPool.js';
-import { startAtLatest } from './findHead.js';
+import { latestHeader, startAtLatest } from './findHead.js';
 import { HeaderChain } from './headerChain.js';
 import { HistoryReader } from './historyReader.js';
 import { loadHead, saveHead } from './headFile.js';
@@ -59,6 +59,7 @@ export function createChainClient(options: ChainClientOptions): ChainClient {
 
 class VerifyingChainClient implements ChainClient {
   readonly chainId: string;
+  readonly #blockTimeMs: number;
   readonly #timing: Timing;
   readonly #logger: ClientLogger;
   readonly #stopped = new AbortController();
@@ -83,6 +84,7 @@ class VerifyingChainClient implements ChainClient {
     if (endpoints.length === 0)
       throw new ChainError('BadConfiguration', 'no endpoint is given; name at least one validator, as http://127.0.0.1:21001');
     this.chainId = genesis.chainId;
+    this.#blockTimeMs = genesis.consensus.blockTimeMs;
     this.#logger = logger;
     this.#headFile = headFile;
     this.#timing = { ...DEFAULT_TIMING, ...timing };
@@ -124,6 +126,18 @@ class VerifyingChainClient implements ChainClient {
 
   head(): BlockHeader {
     return this.#chain.head;
+  }
+
+  async catchUp(): Promise<void> {
+    const { holdMs, callMs, retryMs } = this.#timing;
+    const { header } = await latestHeader(this.#chain, this.#validators, this.#timing, 1);
+    this.#policies.refresh(header.height);
+    const deadline = performance.now() + holdMs + callMs;
+    while (this.#policies.isDue || header.timestamp - this.head().timestamp > holdMs + this.#blockTimeMs) {
+      this.#mustRun();
+      if (performance.now() > deadline) throw new ChainError('Timeout', `this program is at block ${this.head().height}, and the validators at ${header.height}`);
+      await sleep(retryMs);
+    }
   }
 
   validatorChanges(): Promise<SetStep[]> {

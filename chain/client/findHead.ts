@@ -60,7 +60,7 @@ async function startAtEarlier(chain: HeaderChain, validators: Validators, timing
 }
 
 /** Of f+1 answers, one is of an honest validator. */
-async function latestHeader(chain: HeaderChain, validators: Validators, timing: Timing, minHeight: number): Promise<CertifiedHeader> {
+export async function latestHeader(chain: HeaderChain, validators: Validators, timing: Timing, minHeight: number): Promise<CertifiedHeader> {
   const question = {
     path: `/v1/state?key=${encodeURIComponent(stateKeys.currentPolicySet)}`,
     timeoutMs: timing.requestMs,

@@ -47,7 +47,7 @@ export class PolicySetFollower {
 
   async start(minHeight: number): Promise<void> {
     await this.#read(minHeight);
-    this.#timer = setInterval(() => this.#refresh(1), this.timing.policyMs);
+    this.#timer = setInterval(() => this.refresh(1), this.timing.policyMs);
   }
 
   async stop(): Promise<void> {
@@ -63,10 +63,15 @@ export class PolicySetFollower {
   }
 
   blockFinal(block: FinalisedBlock): void {
-    if (this.#set && mayChangePolicySet(block, this.#set)) this.#refresh(block.header.height);
+    if (this.#set && mayChangePolicySet(block, this.#set)) this.refresh(block.header.height);
   }
 
-  #refresh(minHeight: number): void {
+  /** Whether a reading that was asked for is not over yet. */
+  get isDue(): boolean {
+    return this.#due > 0;
+  }
+
+  refresh(minHeight: number): void {
     this.#due = Math.max(this.#due, minHeight);
     this.#reading ??= this.#readDue().finally(() => (this.#reading = undefined));
   }

@@ -155,6 +155,16 @@ describe('TransactionReader', () => {
     expect(reader.read(changed)).toMatchObject({ code: 'BadSignature' });
   });
 
+  it('counts what a transaction takes when it is parsed, where that is far more than its text', () => {
+    const { facts, verdict } = samplePayloads['admission.verdict']();
+    const padded = (pad: unknown) => signed('admission.verdict', { payload: { facts, verdict: { ...verdict, pad } } });
+    const reader = new TransactionReader(20_000);
+    const [plain, nested] = [padded('x'.repeat(9_000)), padded(Array.from({ length: 1_000 }, () => ({ 34: 0 })))];
+    expect(reader.read(nested)).toMatchObject({ raw: nested });
+    expect(reader.read(nested)).not.toBe(reader.read(nested));
+    expect(reader.read(plain)).toBe(reader.read(plain));
+  });
+
   it('forgets rather than grows', () => {
     const reader = new TransactionReader(2 * raw.length);
     const first = reader.read(raw);

@@ -7,9 +7,33 @@ export type Logger = winston.Logger;
 const MAX_FILE_BYTES = 20 * 1024 * 1024;
 const KEPT_FILES = 5;
 
+/** Of one text: a stack fits. What a faulty validator sends is quoted, and must not push all else out of the log. */
+const MAX_CHARACTERS = 2_000;
+const WARNINGS_A_MINUTE = 60;
+
+const short = winston.format((entry) => {
+  for (const [key, value] of Object.entries(entry)) if (typeof value === 'string' && value.length > MAX_CHARACTERS) entry[key] = `${value.slice(0, MAX_CHARACTERS)}…`;
+  return entry;
+});
+
+/** Counts warnings of one message and peer. */
+function seldom(): winston.Logform.Format {
+  let minute = { number: 0, counts: new Map<string, number>() };
+  return winston.format((entry) => {
+    if (entry.level !== 'warn') return entry;
+    const number = Math.floor(Date.now() / 60_000);
+    if (number !== minute.number) minute = { number, counts: new Map() };
+    const key = JSON.stringify([entry.message, entry.peer]);
+    const count = (minute.counts.get(key) ?? 0) + 1;
+    minute.counts.set(key, count);
+    if (count === WARNINGS_A_MINUTE) entry.more = 'are left out for this minute';
+    return count <= WARNINGS_A_MINUTE && entry;
+  })();
+}
+
 const line = winston.format.printf(({ timestamp, level, message, validator, ...rest }) => {
   const facts = Object.entries(rest).map(([key, value]) => `${key}=${typeof value === 'string' ? value : JSON.stringify(value)}`);
-  return [timestamp, level, validator, message, ...facts].filter((part) => part !== undefined).join(' ');
+  return [timestamp, level, validator, message, ...facts].filter((part) => part !== undefined).join(' ').replaceAll(/[\p{Cc}\p{Zl}\p{Zp}]+/gu, ' ');
 });
 
 /** `file` undefined: console only. Every entry carries the validator's address. */
@@ -23,7 +47,7 @@ export function createLogger({ level, validator, file, console }: { level: LogLe
     level,
     silent: transports.length === 0,
     defaultMeta: { validator },
-    format: winston.format.combine(winston.format.timestamp(), winston.format.errors({ stack: true })),
+    format: winston.format.combine(seldom(), winston.format.timestamp(), winston.format.errors({ stack: true }), short()),
     transports,
   });
 }

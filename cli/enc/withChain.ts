@@ -1,6 +1,9 @@
 // Opens a verifying client for one command and closes it again, whatever happens.
 import { createChainClient } from '../../chain/client/chainClient.js';
+import { isStaleAt } from '../../chain/client/isStaleAt.js';
 import type { ChainClient } from '../../chain/client/types.js';
+import { timeOf } from '../bpci/table.js';
+import { remark } from '../runProgram.js';
 import { chainSettings, type ChainFlags, type ChainSettings } from './config.js';
 
 /** Who waits is a person: a validator that does not answer by then is down, or its address is wrong. */
@@ -14,6 +17,9 @@ export async function withChain<T>(flags: ChainFlags, use: (chain: OpenChain) =>
   const settings = chainSettings(flags);
   const client = createChainClient({ ...settings, timing: PATIENCE });
   await client.start();
+  const { height, timestamp } = client.head();
+  if (isStaleAt(timestamp, settings.genesis.consensus.blockTimeMs, Date.now()))
+    remark(`warning: the newest block of --endpoints is ${height}, of ${timeOf(timestamp)}: they are behind, or the chain is halted. What follows is as of then`);
   try {
     return await use({ ...settings, client });
   } finally {

@@ -20,6 +20,9 @@ rules:
   - apiGroups: [enc.metanode.io]
     resources: [workloads]
     verbs: [get] # which Workload is scaled; whether the operator's Deployment or Job is of one
+  - apiGroups: [enc.metanode.io]
+    resources: [encclusters, bisopolicies, trafficrules]
+    verbs: [list] # while no block comes: whether any has changed meanwhile
   - apiGroups: ['']
     resources: [services]
     verbs: [get] # whether one asks for the operator's EndpointSlices

@@ -10,6 +10,8 @@ const FINALITY_MS = 30_000;
 export class ChainWriter {
   /** Since the last block, by what they ask: taken by validators, and not final when their time was over. */
   #open = { height: 0, submissions: new Map<string, Submission>() };
+  /** Of the transaction that has ended last: too few validators took it, or its block was not seen in time. */
+  isUnanswered = false;
 
   constructor(
     private readonly client: ChainClient,
@@ -23,9 +25,12 @@ export class ChainWriter {
       const result = await this.#ask(type, payload, options);
       this.metrics.transactions.inc({ type, code: result.code });
       stopTimer();
+      this.isUnanswered = false;
       return result;
     } catch (error) {
-      this.metrics.transactions.inc({ type, code: describeError(error).code });
+      const { code } = describeError(error);
+      this.metrics.transactions.inc({ type, code });
+      this.isUnanswered = code !== 'Refused';
       throw error;
     }
   }

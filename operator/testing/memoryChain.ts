@@ -55,6 +55,7 @@ export class MemoryChain implements ChainClient {
   head(): BlockHeader {
     return this.ledger.header;
   }
+  catchUp = (): Promise<void> => Promise.resolve();
   validatorChanges = (): Promise<never[]> => Promise.resolve([]);
   headerAt(): Promise<never> {
     return Promise.reject(new Error('no header but the last is kept'));

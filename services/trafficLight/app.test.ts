@@ -4,12 +4,13 @@ import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, 
 import { HeldBytes } from '../../api/heldBytes.js';
 import { unendingPost } from '../../api/testing/unendingPost.js';
 import { ChainError } from '../../chain/client/chainError.js';
+import { isStaleAt } from '../../chain/client/isStaleAt.js';
 import type { Submission } from '../../chain/client/types.js';
 import type { Payloads } from '../../chain/types.js';
 import { evaluateFlow } from '../../policy/trafficLight/evaluateFlow.js';
 import { aPolicy, aPolicySet, aRule, aTrafficRule } from '../../policy/testing/builders.js';
 import { createApp, MAX_BODY_BYTES } from './app.js';
-import { decide, isStaleAt, type Decision } from './decide.js';
+import { decide, type Decision } from './decide.js';
 import { createMetrics } from './metrics.js';
 import { MAX_BATCH, openApi } from './openApi.js';
 

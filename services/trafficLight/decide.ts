@@ -29,12 +29,6 @@ const POLICY_RACE = new Set(['VerdictMismatch', 'UnknownPolicyHeight', 'StalePol
 const ATTEMPTS = 3;
 const RACE_PAUSE_MS = 50;
 
-/** As long as validators take a verdict by policies that were replaced (docs/adr/0002). */
-const STALE_MS = 60_000;
-
-/** Whether the policies may have changed unseen: a block is due every `blockTimeMs`. Times are ms since the epoch. */
-export const isStaleAt = (headTime: number, blockTimeMs: number, now: number): boolean => now - headTime > blockTimeMs + STALE_MS;
-
 export class StalePolicies extends Error {
   override readonly name = 'StalePolicies';
   readonly code = 'StalePolicies';

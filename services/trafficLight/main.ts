@@ -9,11 +9,12 @@ import { oneAtATime } from '../../api/oneAtATime.js';
 import { createChainClient } from '../../chain/client/chainClient.js';
 import { LONG_RUNNING } from '../../chain/client/timing.js';
 import { ChainError } from '../../chain/client/chainError.js';
+import { isStaleAt } from '../../chain/client/isStaleAt.js';
 import { loadKeyFile } from '../../chain/client/keyFile.js';
 import { untilReached } from '../../chain/client/untilReached.js';
 import { createApp } from './app.js';
 import { readConfig, type TrafficLightConfig } from './config.js';
-import { decide, isStaleAt, StalePolicies } from './decide.js';
+import { decide, StalePolicies } from './decide.js';
 import { createMetrics } from './metrics.js';
 
 const ASK_SERVICE_MS = 1_000;

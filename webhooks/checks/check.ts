@@ -10,6 +10,8 @@ import type { PlacementBook } from '../placementBook.js';
 
 export interface CheckContext {
   client: ChainClient;
+  /** Why its policies are known to be outdated, if they are. */
+  missed(): string | undefined;
   placements: Pick<PlacementBook, 'soon'>;
   /** What receipts say instead of a person's name. */
   persons: Pick<PersonalNames, 'standIn'>;

@@ -18,6 +18,21 @@ describe('PersonalNames', () => {
     expect(program).toBe('system:node:a');
   });
 
+  it('keeps only the beginning of a name that is too long to be true', async () => {
+    const { kept, names } = makeNames();
+    expect(await names.standIn('a'.repeat(1_000_000), false)).toBe(personalCommitment(kept[0]!));
+    expect(Buffer.byteLength(kept[0]!.name)).toBeLessThanOrEqual(1_024);
+  });
+
+  it('keeps no further name when it has 10,000, until one is erased', async () => {
+    const { kept, names } = makeNames();
+    for (let i = 0; i < 10_000; i++) names.learn({ name: `person-${i}`, salt: '11'.repeat(32) });
+    await expect(names.standIn('alice', false)).rejects.toThrow(/it has 10000 names; erase/);
+    expect(await names.standIn('person-7', false)).toMatch(/^person:/);
+    names.forget({ name: 'person-7' });
+    expect(await names.standIn('alice', false)).toBe(personalCommitment(kept[0]!));
+  });
+
   it('keeps nothing of a dry run', async () => {
     const { kept, names } = makeNames();
     expect(await names.standIn('alice', true)).toMatch(/^person:/);

@@ -2,14 +2,19 @@
 import { randomBytes } from 'node:crypto';
 import { PERSONAL_NAMESPACE } from '../../api/labels.js';
 import { isPersonalName, personalCommitment, type PersonalOpening } from '../../receipts/personalCommitment.js';
+import { cutText } from '../../receipts/write/buildStatement.js';
 
 /** Why a person's request cannot have a receipt. */
 export class NameNotKept extends Error {
-  constructor(cause: unknown) {
-    super(`the name of who asks could not be kept in namespace ${PERSONAL_NAMESPACE}: if the namespace or the webhooks' rights there are gone, make them again (helm upgrade to the chart that is installed, or kubectl apply -f config/rbac); else the webhook server's log says why`, { cause });
+  constructor(cause: unknown, why = "if the namespace or the webhooks' rights there are gone, make them again (helm upgrade to the chart that is installed, or kubectl apply -f config/rbac); else the webhook server's log says why") {
+    super(`the name of who asks could not be kept in namespace ${PERSONAL_NAMESPACE}: ${why}`, { cause });
     this.name = 'NameNotKept';
   }
 }
+
+/** Whoever reaches the port can make names up, and every replica keeps all of them in memory. */
+const MAX_NAME_BYTES = 1_024;
+const MOST_NAMES = 10_000;
 
 export interface OpeningStore {
   /** Resolves when it is kept; rejects when it cannot be. */
@@ -25,12 +30,14 @@ export class PersonalNames {
    * The name of a program as it is; a person's as the same commitment until it is erased. Nothing is kept of a dry run. Rejects with NameNotKept
    * when a new opening cannot be kept: a name that nobody could ever tell would make the receipt worthless.
    */
-  standIn(user: string, dryRun: boolean): Promise<string> {
-    if (!isPersonalName(user)) return Promise.resolve(user);
+  standIn(name: string, dryRun: boolean): Promise<string> {
+    if (!isPersonalName(name)) return Promise.resolve(name);
+    const user = cutText(name, MAX_NAME_BYTES);
     const known = this.#known.get(user);
     if (known) return known;
     const opening = { name: user, salt: randomBytes(32).toString('hex') };
     if (dryRun) return Promise.resolve(personalCommitment(opening));
+    if (this.#known.size >= MOST_NAMES) return Promise.reject(new NameNotKept('too many names', `it has ${MOST_NAMES} names; erase those that are not needed, or that somebody has made up (docs/receipts.md#names-of-persons)`));
     const made = this.store.keep(opening).then(
       () => personalCommitment(opening),
       (cause: unknown) => Promise.reject(new NameNotKept(cause)),

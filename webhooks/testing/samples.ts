@@ -82,6 +82,7 @@ export function testContext(chain = new ScriptedChain(policySet())): CheckContex
     persons: new PersonalNames({ keep: () => Promise.resolve() }),
     namespaceLabels: (name) => (NAMESPACES[name] ? Promise.resolve(NAMESPACES[name]) : Promise.reject(new Error(`namespace ${name} cannot be read`))),
     namespaces: () => Promise.resolve(Object.entries(NAMESPACES).map(([name, labels]) => ({ name, labels }))),
+    missed: () => undefined,
     hostNamespaces: ['network-plugin'],
     now: () => NOW,
     operatorUser: 'operator',

@@ -56,6 +56,7 @@ export class WebhookStand {
     await Promise.all([this.#namespaces.start(), this.#persons.start()]);
     const context: CheckContext = {
       client: this.chain,
+      missed: () => undefined,
       placements: new PlacementBook(),
       persons: this.#persons.names,
       namespaceLabels: (name, now) => this.#namespaces!.labels(name, now),
