@@ -1,6 +1,7 @@
 // What stands for a person's name in receipts: a salted commitment, which nobody can open once its salt is erased, while every proof over it still holds (GDPR Art. 17).
 import { concatBytes, fromHex, utf8 } from '../crypto/encoding.js';
 import { sha256Hex } from '../crypto/hash.js';
+import { cutText } from './write/buildStatement.js';
 
 /** 32 bytes hex; made once for a person, and kept apart from every receipt. */
 export interface PersonalOpening {
@@ -20,6 +21,9 @@ export function openingIn(data: Readonly<Record<string, string>> | undefined): P
 
 /** Accounts of programs are nobody's personal data. Whoever calls himself by another's commitment is a person, too, and not that one. */
 export const isPersonalName = (user: string): boolean => user !== '' && !user.startsWith('system:');
+
+/** As it is kept: whoever reaches the webhooks' port can make one up. */
+export const keptName = (user: string): string => cutText(user, 1_024);
 
 export const isPersonalCommitment = (user: string): boolean => /^person:[0-9a-f]{64}$/.test(user);
 

@@ -5,10 +5,11 @@ import { MissedPolicies } from './missedPolicies.js';
 
 /** At block 100 of time 0; BisoPolicy gold has a receipt in block `receipt`. */
 function makeReplica(receipt: number, now: number) {
+  const clock = { now };
   const head = { height: 100, timestamp: 0 } as BlockHeader;
   const itemsAt = (path: string) => (path.endsWith('/bisopolicies') ? [{ metadata: { name: 'new' } }, { metadata: { name: 'gold' }, status: { latestReceipt: { height: receipt } } }] : []);
   const [get, warn] = [vi.fn((path: string) => Promise.resolve({ metadata: {}, items: itemsAt(path) })), vi.fn()];
-  return { head, get, warn, missed: new MissedPolicies({ api: { get: get as never }, client: { head: () => head }, logger: { warn }, blockTimeMs: 2_000, now: () => now }) };
+  return { clock, head, get, warn, missed: new MissedPolicies({ api: { get: get as never }, client: { head: () => head }, logger: { warn }, blockTimeMs: 2_000, now: () => clock.now }) };
 }
 
 it('asks the API server nothing while blocks come', async () => {
@@ -26,7 +27,7 @@ it('goes on without blocks while no policy has changed, as when all validators a
 
 it.each([
   ['has that block', { height: 101 }],
-  ['has a block of now, on a chain that went back', { timestamp: 12_000 }],
+  ['has a block of now, on a chain that went back', { height: 50, timestamp: 12_000 }],
 ])('knows that it has missed a policy, says so once, and until it %s', async (_name, later) => {
   const { missed, head, warn } = makeReplica(101, 12_001);
   await missed.look();
@@ -35,6 +36,14 @@ it.each([
   expect(warn).toHaveBeenCalledOnce();
   Object.assign(head, later);
   expect(missed.fault).toBeUndefined();
+});
+
+it('knows it as soon with a clock that is behind', async () => {
+  const { missed, clock } = makeReplica(101, -300_000);
+  await missed.look();
+  clock.now += 12_001;
+  await missed.look();
+  expect(missed.fault).toBeDefined();
 });
 
 it('says so when it may not look', async () => {

@@ -28,6 +28,7 @@ export interface MissedSources {
 
 export class MissedPolicies {
   #newest = { height: 0, object: '' };
+  #seen = { height: 0, at: 0 };
   #isLooking = false;
 
   constructor(private readonly sources: MissedSources) {}
@@ -42,7 +43,10 @@ export class MissedPolicies {
 
   get #isOverdue(): boolean {
     const { client, blockTimeMs, now } = this.sources;
-    return now() - client.head().timestamp > blockTimeMs + OVERDUE_MS;
+    const { height, timestamp } = client.head();
+    if (height !== this.#seen.height) this.#seen = { height, at: now() };
+    // The block's time alone would not do with a clock that is behind, nor when it was seen with a validator that doles old ones out.
+    return now() - Math.min(timestamp, this.#seen.at) > blockTimeMs + OVERDUE_MS;
   }
 
   /** Asks the API server only while blocks are overdue. Never rejects. */

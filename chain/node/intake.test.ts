@@ -49,6 +49,17 @@ describe('Intake', () => {
     await stop();
   });
 
+  it('lets only so many requests wait that are slow to read, and others again when these are through', async () => {
+    const { intake, stop } = await start();
+    let now = 0;
+    const clock = vi.spyOn(performance, 'now').mockImplementation(() => (now += 30));
+    const large = () => intake.submit(Array.from({ length: 4 }, () => 'x'.repeat(1_000_000))).then(({ refusals }) => refusals.length, ({ code }: { code: string }) => code);
+    expect(await Promise.all(Array.from({ length: 6 }, large))).toEqual([4, 4, 4, 4, 'Busy', 'Busy']);
+    expect(await large()).toBe(4);
+    clock.mockRestore();
+    await stop();
+  });
+
   it('knows an account that somebody opened for a stranger, but not that of a validator in the set', async () => {
     const { chain, pool, intake, stop } = await start();
     const [opened, member] = [generateEd25519(), network.keys[0]!.ed25519];

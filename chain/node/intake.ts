@@ -13,6 +13,7 @@ import { recordAt } from '../ledger/state.js';
 import { idOfText, parseTransaction } from '../ledger/transaction.js';
 import type { ReadTransaction } from '../ledger/transactionReader.js';
 import { stateKeys, type AccountRecord, type Acknowledgement } from '../types.js';
+import { ApiError } from './api/apiError.js';
 import type { Refusal } from './api/context.js';
 import type { ChainState } from './chainState.js';
 import type { Mempool, Waiting } from './mempool.js';
@@ -20,7 +21,7 @@ import type { Pace } from './pace.js';
 import type { MempoolLog } from './storage/mempoolLog.js';
 import { TURN_MS } from './turnMs.js';
 
-/** Characters that one validator sent and that wait to be read; an answer to what was asked for has less. */
+/** Characters that wait to be read, of one validator or of all clients together; an answer to what was asked for has less. */
 const MAX_UNREAD = 16 * 1024 * 1024;
 /** Beside its own, of each transaction that waits: a short one takes as much in memory. */
 const ENTRY_CHARACTERS = 128;
@@ -40,6 +41,7 @@ export class Intake {
   #reading: Promise<void> | undefined;
   /** Requests that are slow to read go on one at a time, each in a turn of the event loop. */
   #slow = Promise.resolve();
+  #slowCharacters = 0;
 
   constructor(
     private readonly chain: ChainState,
@@ -51,7 +53,7 @@ export class Intake {
     private readonly pace: Pick<Pace, 'added' | 'accepted'> & { refused?(raw: string, code: string): void },
   ) {}
 
-  /** From a client: resolves when all that were taken are in the log. Rejects with NodeError 'StorageFailed'. */
+  /** From a client: resolves when all that were taken are in the log. Rejects with NodeError 'StorageFailed', or ApiError 'Busy' when some may have been taken. */
   async submit(transactions: string[]): Promise<{ acknowledgements: Acknowledgement[]; refusals: Refusal[] }> {
     // One signature is checked sooner than another thread is woken up for it.
     const alone = transactions.length === 1;
@@ -59,7 +61,7 @@ export class Intake {
     let began = performance.now();
     for (const raw of transactions) {
       if (performance.now() - began > LONGEST_PIECE_MS) {
-        await (this.#slow = this.#slow.then(() => othersDone()));
+        await this.#nextTurn(spaceOf(transactions));
         began = performance.now();
       }
       const answer = this.#submitOne(raw, alone);
@@ -74,6 +76,14 @@ export class Intake {
     if (index === null) return { acknowledgements: [], refusals: [...refusals, ...taken.map(notAValidator)] };
     const acknowledged = new Map(this.#acknowledge(index, [...new Set(taken)]).map((one) => [one.transactionId, one]));
     return { acknowledgements: taken.map((id) => acknowledged.get(id)!), refusals };
+  }
+
+  /** A request that waits keeps its texts, also when its client has gone. */
+  async #nextTurn(characters: number): Promise<void> {
+    if (this.#slowCharacters + characters > MAX_UNREAD) throw new ApiError('Busy', 'too many large requests wait to be read; try again in a moment, or send fewer transactions at once');
+    this.#slowCharacters += characters;
+    await (this.#slow = this.#slow.then(() => othersDone()));
+    this.#slowCharacters -= characters;
   }
 
   /** From another validator, which vouches for nothing: what is wrong or does not fit is dropped, and what comes sooner than it can be read. Resolves when all is read. */

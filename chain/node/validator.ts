@@ -10,6 +10,7 @@ import type { ValidatorSet } from '../../receipts/types.js';
 import { proposerOf } from '../consensus/consensusState.js';
 import type { VoteRecord } from '../consensus/types.js';
 import type { Block } from '../types.js';
+import { ApiError } from './api/apiError.js';
 import type { ApiContext, NodeStatus } from './api/context.js';
 import { receiptBundle } from './api/receiptRoutes.js';
 import { apiListener, closeServer, listen } from './api/server.js';
@@ -434,7 +435,7 @@ export class Validator {
   /** What somebody sent is no reason to stop, whatever it does here; a log that cannot be written is. */
   #intakeFailed(error: unknown): void {
     if (error instanceof NodeError) this.#fatal(error);
-    else this.hooks.logger.error('transactions could not be looked at', { code: 'IntakeFault', error: error instanceof Error ? error.stack : String(error) });
+    else if (!(error instanceof ApiError)) this.hooks.logger.error('transactions could not be looked at', { code: 'IntakeFault', error: error instanceof Error ? error.stack : String(error) });
   }
 
   #fatal(error: unknown): void {

@@ -1,8 +1,7 @@
 // Gives every person a commitment that stands for the name in verdicts and receipts; the openings are kept apart, so that they can be erased.
 import { randomBytes } from 'node:crypto';
 import { PERSONAL_NAMESPACE } from '../../api/labels.js';
-import { isPersonalName, personalCommitment, type PersonalOpening } from '../../receipts/personalCommitment.js';
-import { cutText } from '../../receipts/write/buildStatement.js';
+import { isPersonalName, keptName, personalCommitment, type PersonalOpening } from '../../receipts/personalCommitment.js';
 
 /** Why a person's request cannot have a receipt. */
 export class NameNotKept extends Error {
@@ -13,7 +12,6 @@ export class NameNotKept extends Error {
 }
 
 /** Whoever reaches the port can make names up, and every replica keeps all of them in memory. */
-const MAX_NAME_BYTES = 1_024;
 const MOST_NAMES = 10_000;
 
 export interface OpeningStore {
@@ -32,12 +30,12 @@ export class PersonalNames {
    */
   standIn(name: string, dryRun: boolean): Promise<string> {
     if (!isPersonalName(name)) return Promise.resolve(name);
-    const user = cutText(name, MAX_NAME_BYTES);
+    const user = keptName(name);
     const known = this.#known.get(user);
     if (known) return known;
     const opening = { name: user, salt: randomBytes(32).toString('hex') };
     if (dryRun) return Promise.resolve(personalCommitment(opening));
-    if (this.#known.size >= MOST_NAMES) return Promise.reject(new NameNotKept('too many names', `it has ${MOST_NAMES} names; erase those that are not needed, or that somebody has made up (docs/receipts.md#names-of-persons)`));
+    if (this.#known.size >= MOST_NAMES) return Promise.reject(new NameNotKept('too many names', `it has ${MOST_NAMES} names; erase those that are not needed, or that somebody has made up, with kubectl --as system:eraser --as-group system:masters (docs/receipts.md#names-of-persons)`));
     const made = this.store.keep(opening).then(
       () => personalCommitment(opening),
       (cause: unknown) => Promise.reject(new NameNotKept(cause)),
