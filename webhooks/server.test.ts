@@ -1,4 +1,5 @@
 // The HTTPS port takes AdmissionReviews and nothing else: whatever else comes gets a 4xx or a closed connection, and the server goes on.
+import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import https from 'node:https';
 import { connect, type AddressInfo } from 'node:net';
@@ -93,6 +94,15 @@ describe('the HTTPS port', () => {
       body: { apiVersion: 'admission.k8s.io/v1', kind: 'AdmissionReview', response: { uid: 'u1', allowed: true } },
     });
     expect((await send(review, { where: '/mutate?timeout=10s' })).status).toBe(200);
+  });
+
+  it.each([[403, 'keep-alive'], [503, 'close']] as const)('after a refusal with %i, says of the connection: %s', async (status, connection) => {
+    const validate = () => Promise.resolve({ answer: { ...allowQuietly, allowed: false, status }, decision: 'failed' as const, code: 'Unreachable' });
+    const plain = createApp({ ...answers, validate }, createMetrics(), logger).listen(0, '127.0.0.1');
+    onTestFinished(() => plain.close().closeAllConnections());
+    await once(plain, 'listening');
+    const { headers } = await fetch(`http://127.0.0.1:${(plain.address() as AddressInfo).port}/validate`, { method: 'POST', body: review });
+    expect(headers.get('connection')).toBe(connection);
   });
 
   it.each(['/validate', '/mutate'])('%s keeps no name that the caller made up, in metrics, and only its beginning in the log', async (where) => {

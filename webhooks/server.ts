@@ -63,6 +63,8 @@ function handler(answer: Answer, metrics: Metrics, logger: Logger) {
       return;
     }
     const { answer: given, decision, code, detail, receiptId } = await answer(request);
+    // The API server would go on asking by this connection, though another replica reaches the validators, and this one is not even ready.
+    if (given.status === 503) response.set('connection', 'close');
     response.json(writeReview(request.uid, given));
     const asked = request.subResource ? `${request.resource.resource}/${request.subResource}` : request.resource.resource;
     // Anybody may send any name here; a metric has a bounded set of them.

@@ -19,6 +19,7 @@ claimLabels: {}
 # Annotations of every pod, as { sidecar.istio.io/inject: 'false' }.
 podAnnotations: {}
 # The ids of every pod. null leaves one to the cluster, as OpenShift wants it; without any fsGroup the volumes may not be writable.
+# With another runAsUser, change fsGroup too: only then does the kubelet let the new user at the files.
 podSecurityContext: { runAsUser: 65532, runAsGroup: 65532, fsGroup: 65532 }
 
 # What the chain is; fixed by the genesis ceremony at the first installation. An upgrade with other values is refused.

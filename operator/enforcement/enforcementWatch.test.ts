@@ -2,7 +2,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { RUNTIME_LABELS } from '../../api/labels.js';
 import type { Pod } from '../../kube/kubeObject.js';
-import { anException, aPolicySet, aTrafficRule, NOON, someFacts } from '../../policy/testing/builders.js';
+import { anAgreement, anException, aPolicySet, aTrafficRule, NOON, someFacts } from '../../policy/testing/builders.js';
 import type { PolicySet } from '../../policy/types.js';
 import { EnforcementWatch, type WatchSources } from './enforcementWatch.js';
 import type { Judged } from './policyReport.js';
@@ -70,6 +70,16 @@ describe('what time ends', () => {
     watch.policies();
     vi.advanceTimersByTime(60_000);
     expect([looked, vi.getTimerCount()]).toEqual([['a'], 0]);
+  });
+
+  const inAMinute = new Date(NOON + 60_000).toISOString();
+  it.each([
+    ['a rule that expires', { rules: [aTrafficRule('until', { light: 'Yellow', obligations: [{ type: 'expire', parameters: { at: inAMinute } }] })] }],
+    ['an agreement, though no block comes', { agreements: [anAgreement('until', { validUntil: inAMinute })] }],
+  ])('%s, once', (_name, given) => {
+    const { looked } = started(aPolicySet(given));
+    const looksAfter = (ms: number) => (vi.advanceTimersByTime(ms), looked.length);
+    expect([59_999, 1, 86_400_000].map(looksAfter)).toEqual([0, 1, 1]);
   });
 
   it('a rule’s time of day, each time that it ends or begins', () => {

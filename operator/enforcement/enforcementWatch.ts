@@ -1,8 +1,7 @@
-// Follows every change to the running pods that it concerns: of a policy set, a pod, a namespace, a node, the end of an exception or of a rule's time of day, the beginning of an agreement; and all of them once in a while, for what else time alone changes.
+// Follows every change to the running pods that it concerns: of a policy set, a pod, a namespace, a node, the end of an exception, of a rule's time of day or of the rule, the beginning or end of an agreement; and all of them once in a while, for what else time alone changes.
 import { isDeepStrictEqual } from 'node:util';
 import { RUNTIME_LABELS } from '../../api/labels.js';
 import type { ChainClient } from '../../chain/client/types.js';
-import { isToBegin } from '../../policy/court/checkAgreements.js';
 import type { PolicySet } from '../../policy/types.js';
 import type { Change } from '../../kube/informer.js';
 import { isReady, type Pod } from '../../kube/kubeObject.js';
@@ -50,6 +49,13 @@ function matters(old: Pod, pod: Pod): boolean {
     isReady(old) !== isReady(pod) ||
     JSON.stringify(old.metadata.labels) !== JSON.stringify(pod.metadata.labels)
   );
+}
+
+/** The first after `time` that a rule or an agreement names, or Infinity. The ledger tells of an agreement's end too, but only in a block. */
+function nextDate({ rules, agreements }: Pick<PolicySet, 'rules' | 'agreements'>, time: number): number {
+  const ofRules = rules.flatMap(({ spec }) => spec.obligations ?? []).flatMap(({ type, parameters }) => (type === 'expire' ? (parameters?.at ?? []) : []));
+  const ofAgreements = agreements.flatMap(({ state, spec: { terms } }) => (state === 'InForce' ? [terms.validFrom, terms.validUntil] : []));
+  return [...ofRules, ...ofAgreements].map((date) => Date.parse(date)).reduce((least, at) => (at > time && at < least ? at : least), Infinity);
 }
 
 export class EnforcementWatch {
@@ -140,14 +146,13 @@ export class EnforcementWatch {
     this.#awaitEnding();
   }
 
-  /** What an exception or a time of day let run is judged again in the moment in which that ends, and so is what waits for an agreement when that begins. */
+  /** What an exception, a rule or an agreement let run is judged again in the moment in which that ends, and so is what waits for an agreement when that begins. */
   #awaitEnding(): void {
     const { now, turned } = this.sources;
     clearTimeout(this.#ending);
     const { exceptions = [], rules = [], agreements = [] } = this.#set ?? {};
     const { at = Infinity, namespaces = [] } = nextEnding(exceptions, this.#followed) ?? {};
-    const beginnings = agreements.filter((one) => isToBegin(one, this.#followed)).map(({ spec }) => Date.parse(spec.terms.validFrom));
-    const turn = Math.min(nextWindow({ rules }, this.#followed) ?? Infinity, ...beginnings);
+    const turn = Math.min(nextWindow({ rules }, this.#followed) ?? Infinity, nextDate({ rules, agreements }, this.#followed));
     if (Math.min(at, turn) === Infinity) return;
     const ended = () => {
       if (now() >= turn) {

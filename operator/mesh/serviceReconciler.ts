@@ -1,6 +1,7 @@
 // Leads the calls of each Service that asks for it where the chain decided, by EndpointSlices: gather → decide → apply. Keys are namespace/name.
 import { boundedCache } from '../../api/boundedCache.js';
 import { COMMITTED_LABELS } from '../../api/labels.js';
+import { hashOfJson } from '../../chain/client/hashOfJson.js';
 import type { ChainClient } from '../../chain/client/types.js';
 import type { Doable, Journal } from '../journal/journal.js';
 import type { NodeAccounts } from '../ledger/nodeAccounts.js';
@@ -78,9 +79,10 @@ export class ServiceReconciler implements Reconciler {
 
   async #tell(service: Service, faults: readonly Fault[]): Promise<void> {
     const { uid } = service.metadata;
-    const text = JSON.stringify(faults);
-    if (text === (this.#told.get(uid) ?? '[]')) return;
-    this.#told.set(uid, text);
+    // They quote the Service, and this outlasts it.
+    const hash = faults.length === 0 ? '' : hashOfJson(JSON.stringify(faults));
+    if (hash === (this.#told.get(uid) ?? '')) return;
+    this.#told.set(uid, hash);
     for (const { code, message } of faults) await this.sources.events.record(service, { type: 'Warning', reason: code, note: message, action: 'ShareCalls' });
   }
 

@@ -35,6 +35,14 @@ describe('Controller', () => {
     await controller.stop();
   });
 
+  it('logs and shows only the beginning of a long failure', async () => {
+    const { controller, logger, shown } = makeController([() => Promise.reject(new KubeError('NotFound', 404, 'x'.repeat(900_000))) as never]);
+    controller.queue.add('a');
+    await vi.waitFor(() => expect(shown).toHaveBeenCalledOnce());
+    expect(Math.max(logger.lines[0]!.message.length, shown.mock.calls[0]![1].message.length)).toBeLessThan(8_300);
+    await controller.stop();
+  });
+
   it('shows a failure, tries again, and forgets it after success', async () => {
     const { controller, keys, shown } = makeController([fail('InternalError'), fail('Conflict'), () => ({ receiptId: 'r' })]);
     controller.queue.add('a');

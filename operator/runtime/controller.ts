@@ -1,6 +1,7 @@
 // The worker loop of every controller: keys from a rate-limited queue, success forgets, an error requeues.
 import { describeError } from '../../kube/describeError.js';
 import { KubeError } from '../../kube/kubeError.js';
+import { cutText } from '../../receipts/write/buildStatement.js';
 import type { Logger } from './logger.js';
 import type { OperatorMetrics } from './metrics.js';
 import { TimeSlices } from './timeSlices.js';
@@ -35,6 +36,8 @@ const MAX_MS = 60_000;
 const BUSY_MS = 1_000;
 /** Failures that say nothing of the object. */
 const LOGGED_FROM = 3;
+/** It may quote a tenant's object, and goes into the log at every try. */
+const MAX_MESSAGE_BYTES = 8 * 1024;
 
 export class Controller {
   readonly queue: WorkQueue;
@@ -95,7 +98,8 @@ export class Controller {
 
   async #failed(about: { controller: string; key: string }, cause: unknown): Promise<void> {
     const { controller: name, key } = about;
-    const error = describeError(cause);
+    const described = describeError(cause);
+    const error = { ...described, message: cutText(described.message, MAX_MESSAGE_BYTES) };
     const isBusy = cause instanceof KubeError && cause.status === 429;
     this.queue.addRateLimited(key, isBusy ? BUSY_MS : 0);
     const failures = this.queue.failures(key);

@@ -37,6 +37,12 @@ describe('EventRecorder', () => {
     });
   });
 
+  it('remembers no more of a note than it records', async () => {
+    const { calls, recorder } = make();
+    for (const end of ['a', 'b']) await recorder.record(pod, { ...event, note: 'x'.repeat(2_000) + end });
+    expect(calls.map(({ call }) => call)).toEqual(['create', 'patch']);
+  });
+
   it('records about cluster-scoped objects in namespace default, and cuts long notes at 1 KiB of whole characters', async () => {
     const { calls, recorder } = make();
     await recorder.record({ kind: 'Node', metadata: { name: 'n', uid: 'u' } }, { ...event, note: 'é'.repeat(1_000) });

@@ -5,6 +5,7 @@ import { describeError } from '../../kube/describeError.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
 import { isKubeError } from '../../kube/kubeError.js';
 import type { KubeObject } from '../../kube/kubeObject.js';
+import { cutText } from '../../receipts/write/buildStatement.js';
 import type { Logger } from './logger.js';
 
 export interface EventInput {
@@ -25,15 +26,6 @@ const NOTE_BYTES = 1_024;
 /** Kubernetes keeps events for an hour; a series that goes on is a new one then. */
 const SERIES_MS = 10 * 60_000;
 
-function cut(note: string): string {
-  const bytes = Buffer.from(note);
-  return bytes.length <= NOTE_BYTES
-    ? note
-    : `${bytes
-        .subarray(0, NOTE_BYTES - 3)
-        .toString('utf8')
-        .replace(/\uFFFD+$/, '')}…`;
-}
 const microTime = () => new Date().toISOString().replace('Z', '000Z');
 
 export class EventRecorder {
@@ -45,7 +37,8 @@ export class EventRecorder {
     private readonly instance: string,
   ) {}
 
-  async record(object: KubeObject, event: EventInput): Promise<void> {
+  async record(object: KubeObject, given: EventInput): Promise<void> {
+    const event = { ...given, note: cutText(given.note, NOTE_BYTES) };
     const { uid, namespace = 'default', name } = object.metadata;
     const key = JSON.stringify([uid, event.type, event.reason, event.action, event.note]);
     try {
@@ -84,7 +77,6 @@ export class EventRecorder {
       reportingInstance: this.instance.slice(0, 128),
       regarding: { apiVersion, kind, name, uid, ...(namespace ? { namespace } : {}) },
       ...event,
-      note: cut(event.note),
     };
   }
 }

@@ -1,11 +1,13 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { evaluate } from '../../../policy/evaluate.js';
+import { evaluateFlow } from '../../../policy/trafficLight/evaluateFlow.js';
 import type { AdmissionFacts, Verdict, Violation } from '../../../policy/types.js';
 import { stateKeys, type AdmissionRecord, type Payloads, type TransactionResult } from '../../types.js';
 import { checkTransaction } from '../checkTransaction.js';
 import { policyPointer, policySetAt } from '../policySet/policySet.js';
+import { economyGenesis } from '../testing/economyWorld.js';
 import { ReadyChain } from '../testing/readyChain.js';
-import { agreementDeploy, policyPut, rulePut, specHashOf, uidOf, workloadPut } from '../testing/samplePayloads.js';
+import { agreementDeploy, flowRequest, policyPut, rulePut, specHashOf, uidOf, workloadPut } from '../testing/samplePayloads.js';
 import { testGenesis } from '../testing/testGenesis.js';
 import { TransactionReader, type ReadTransaction } from '../transactionReader.js';
 
@@ -135,6 +137,22 @@ describe('admission.verdict', () => {
   it('does not grow stale while the chain stands still', () => {
     const given = chain.verdict(chain.facts('pod-1', { time: chain.header.timestamp + 100_000 }));
     expect(submit(given, chain.header.timestamp + 1_000_000)).toMatchObject({ code: 'Admitted' });
+  });
+
+  describe('that was given while the chain stood still, and is not in the first block after that', () => {
+    function codesAfter(blocks: number, protocol: number, givenAfterMs = 100_000): string[] {
+      chain = new ReadyChain({}, economyGenesis({ protocol }));
+      const time = chain.header.timestamp + givenAfterMs;
+      const request = flowRequest({ time });
+      const [pod, flow] = [chain.verdict(chain.facts('pod-1', { time })), { request, verdict: evaluateFlow(policySetAt(chain.state, 1)!, request) }];
+      chain.commit([], chain.header.timestamp + 1_000_000);
+      for (let i = 0; i < blocks; i++) chain.commit([], chain.header.timestamp + 2_000);
+      return chain.commit([chain.sign('webhook', 'admission.verdict', pod), chain.sign('webhook', 'flow.decision', flow)]).results.map(({ code }) => code);
+    }
+    it.each([0, 30])('is taken when %i more have come, as is that on a flow which the policy forbids', (blocks) => expect(codesAfter(blocks, 2)).toEqual(['Admitted', 'RefusedByPolicy']));
+    it('is stale after a minute of blocks', () => expect(codesAfter(31, 2)).toEqual(['StaleVerdict', 'StaleVerdict']));
+    it('is stale if it was so before', () => expect(codesAfter(0, 2, -60_001)).toEqual(['StaleVerdict', 'StaleVerdict']));
+    it('is stale under protocol version 1', () => expect(codesAfter(0, 1)).toEqual(['StaleVerdict', 'StaleVerdict']));
   });
 
   const replacements: [name: string, age: number, code: string][] = [

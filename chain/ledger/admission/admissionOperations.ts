@@ -5,13 +5,13 @@ import type { BlockContext, Effect, Operation, OperationTable } from '../operati
 import { protocolAt } from '../protocol/protocol.js';
 import type { Overlay } from '../state.js';
 import { verdictDetails } from './verdictDetails.js';
-import { mustBeReproducible } from './verdictRules.js';
+import { contextIn, mustBeReproducible } from './verdictRules.js';
 
 type VerdictPayload = Payloads['admission.verdict'];
 
 function record({ id, payload, state, block }: Operation<'admission.verdict'>): Effect {
   const { facts, verdict } = payload;
-  mustBeReproducible({ reader: state, policy: block.policy, span: { from: block.previousTimestamp, to: block.timestamp } }, payload);
+  mustBeReproducible(contextIn(state, block, facts.time), payload);
   const details = verdictDetails(facts, verdict);
   if (facts.operation === 'BIND') mustAgreeWithDecision(state, payload);
   if (verdict.decision === 'refuse') {

@@ -13,8 +13,10 @@ import {
 } from '../../types.js';
 import { firstDifference } from '../firstDifference.js';
 import { Refusal } from '../ledgerError.js';
+import type { BlockContext } from '../operation.js';
 import { policySetAt } from '../policySet/policySet.js';
-import { recordAt, type StateReader } from '../state.js';
+import { chainTimeSince } from '../rewards/slowHeights.js';
+import { recordAt, type Overlay, type StateReader } from '../state.js';
 
 export interface VerdictContext {
   reader: StateReader;
@@ -24,6 +26,13 @@ export interface VerdictContext {
    * validator's clock. Ms since the epoch. While the chain stood still no verdict grew stale.
    */
   span: { from: number; to: number };
+}
+
+/** In a block, of a verdict that was given at `time`. What waited for a chain that stood still is not all in its first block after that; version 1 did not record when it stood. */
+export function contextIn(state: Overlay, { policy, previousTimestamp, timestamp }: BlockContext, time: number): VerdictContext {
+  const isLate = previousTimestamp - time > VERDICT_WINDOW_MS;
+  const from = isLate ? time + chainTimeSince(state, { timestamp: previousTimestamp }, time) : previousTimestamp;
+  return { reader: state, policy, span: { from, to: timestamp } };
 }
 
 /** Throws Refusal 'StaleVerdict', 'UnknownPolicyHeight', 'StalePolicyHeight', 'UnknownWorkload', 'AdmissionConflict', 'DecisionMismatch' or 'VerdictMismatch'. */

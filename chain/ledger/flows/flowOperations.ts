@@ -2,7 +2,7 @@
 import { evaluateFlow } from '../../../policy/trafficLight/evaluateFlow.js';
 import type { AdmissionFacts } from '../../../policy/types.js';
 import type { Payloads } from '../../types.js';
-import { mustBeTimely, mustEqual, setOf, type VerdictContext } from '../admission/verdictRules.js';
+import { contextIn, mustBeTimely, mustEqual, setOf, type VerdictContext } from '../admission/verdictRules.js';
 import { verdictDetails } from '../admission/verdictDetails.js';
 import type { Effect, Operation, OperationTable } from '../operation.js';
 
@@ -13,7 +13,7 @@ export function mustBeReproducibleFlow({ reader, policy, span }: VerdictContext,
 }
 
 function record({ payload, state, block }: Operation<'flow.decision'>): Effect {
-  mustBeReproducibleFlow({ reader: state, policy: block.policy, span: { from: block.previousTimestamp, to: block.timestamp } }, payload);
+  mustBeReproducibleFlow(contextIn(state, block, payload.request.time), payload);
   const { request, verdict } = payload;
   const { data, source, destination, live } = request;
   const asked = { operation: 'FLOW', user: request.requester, requestUid: request.decisionId } as AdmissionFacts;
