@@ -242,6 +242,8 @@ export function createControllers(parts: Parts) {
     nodes,
     isOthers: isOthersHere,
     scheduler,
+    /** A pod's verdict is in a block; after a halt that can be long after the scheduler has given up. */
+    admitted: (uid: string): void => void (schedulerReconciler.awaitsVerdict(uid) && scheduler.queue.add(uid)),
     waiting,
   };
 }

@@ -86,6 +86,23 @@ it("keeps no namespace's pod waiting behind all those of another", async () => {
   await operator.stop();
 });
 
+it('places a pod whose verdict comes when it has given up asking', async () => {
+  const client = new MemoryChain(new ReadyChain());
+  const labels = { 'enc.metanode.io/enforced': 'true' };
+  const its = { 'enc.metanode.io/data-classification': 'Internal', 'enc.metanode.io/data-region': 'EU' };
+  const pod = { metadata: { namespace: 'payments', name: 'late', uid: 'late-uid', resourceVersion: '1', labels: its }, spec: { schedulerName: 'enc-scheduler', containers: [{ name: 'main', image: 'demo:1' }] } } as unknown as Pod;
+  const api = clusterOf({ [RESOURCES.Pod.collection]: pod, [RESOURCES.Namespace.collection]: { metadata: { name: 'payments', uid: 'n', resourceVersion: '1', labels } } });
+  const [logger, metrics] = [silentLogger(), createMetrics()];
+  const operator = new Operator({ api, client, genesis: client.ledger.genesis, logger, metrics, informers: createInformers(api, logger, metrics), books: new PodBooks(client, logger), identity: 'one' });
+  await operator.start();
+  const answers = () => client.statements().filter(({ operationType }) => operationType === 'placement.request').map(({ code }) => code);
+  await vi.waitFor(() => expect(answers()).toEqual(Array(8).fill('NotAdmitted')), 30_000);
+  const verdict = honestVerdict(client.policySet(), pod, { time: client.ledger.header.timestamp, labels, workload: null });
+  client.commit([client.ledger.sign('webhook', 'admission.verdict', verdict, { operationId: randomUUID() })]);
+  await vi.waitFor(() => expect(answers()[8]).toBe('Placed'), 10_000);
+  await operator.stop();
+}, 60_000);
+
 /** An operator that has taken over a cluster in which a placed pod runs. */
 async function overRunningPod() {
   const ledger = new ReadyChain();

@@ -240,6 +240,7 @@ export class Operator {
     this.#feed.onReceipt((predicate) => {
       for (const node of this.#lostNodes.receipt(predicate)) this.#nodeLostOrBack(node);
       if (predicate.outcome === 'applied') this.#applied(predicate);
+      if (predicate.code === 'Admitted' && predicate.object?.uid) this.#controllers.admitted(predicate.object.uid);
       // A vote may have changed or removed what their objects say is in force. Under protocol version 1 a pass would put back what it removed.
       if (predicate.operationType === 'proposal.execute' && protocolOf(this.options.client.policySet()) >= 2) for (const { addAll } of [bisoPolicies, trafficRules]) addAll();
       // A case may stay or annul a proposal, of which only its own receipts tell.

@@ -49,13 +49,13 @@ describe('Intake', () => {
     await stop();
   });
 
-  it('lets only so many requests wait that are slow to read, and others again when these are through', async () => {
+  it('lets only so many requests wait that are slow to read, and refuses the largest', async () => {
     const { intake, stop } = await start();
     let now = 0;
     const clock = vi.spyOn(performance, 'now').mockImplementation(() => (now += 30));
-    const large = () => intake.submit(Array.from({ length: 4 }, () => 'x'.repeat(1_000_000))).then(({ refusals }) => refusals.length, ({ code }: { code: string }) => code);
-    expect(await Promise.all(Array.from({ length: 6 }, large))).toEqual([4, 4, 4, 4, 'Busy', 'Busy']);
-    expect(await large()).toBe(4);
+    const ask = (characters: number) => intake.submit(Array.from({ length: 4 }, () => 'x'.repeat(characters / 4))).then(({ refusals }) => refusals.length, ({ code }: { code: string }) => code);
+    expect(await Promise.all([4e6, 4e6, 4e6, 4e6, 4e6, 4e6].map(ask))).toEqual([4, 4, 4, 4, 'Busy', 'Busy']);
+    expect(await Promise.all([4e6, 4.1e6, 4e6, 4e6, 1e6].map(ask))).toEqual([4, 'Busy', 4, 4, 4]);
     clock.mockRestore();
     await stop();
   });

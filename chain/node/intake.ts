@@ -13,11 +13,11 @@ import { recordAt } from '../ledger/state.js';
 import { idOfText, parseTransaction } from '../ledger/transaction.js';
 import type { ReadTransaction } from '../ledger/transactionReader.js';
 import { stateKeys, type AccountRecord, type Acknowledgement } from '../types.js';
-import { ApiError } from './api/apiError.js';
 import type { Refusal } from './api/context.js';
 import type { ChainState } from './chainState.js';
 import type { Mempool, Waiting } from './mempool.js';
 import type { Pace } from './pace.js';
+import { SlowRequests } from './slowRequests.js';
 import type { MempoolLog } from './storage/mempoolLog.js';
 import { TURN_MS } from './turnMs.js';
 
@@ -39,9 +39,7 @@ interface Unread {
 export class Intake {
   readonly #unread = new Map<number, Unread>();
   #reading: Promise<void> | undefined;
-  /** Requests that are slow to read go on one at a time, each in a turn of the event loop. */
-  #slow = Promise.resolve();
-  #slowCharacters = 0;
+  readonly #slow = new SlowRequests(MAX_UNREAD);
 
   constructor(
     private readonly chain: ChainState,
@@ -61,7 +59,7 @@ export class Intake {
     let began = performance.now();
     for (const raw of transactions) {
       if (performance.now() - began > LONGEST_PIECE_MS) {
-        await this.#nextTurn(spaceOf(transactions));
+        await this.#slow.nextTurn(spaceOf(transactions));
         began = performance.now();
       }
       const answer = this.#submitOne(raw, alone);
@@ -76,14 +74,6 @@ export class Intake {
     if (index === null) return { acknowledgements: [], refusals: [...refusals, ...taken.map(notAValidator)] };
     const acknowledged = new Map(this.#acknowledge(index, [...new Set(taken)]).map((one) => [one.transactionId, one]));
     return { acknowledgements: taken.map((id) => acknowledged.get(id)!), refusals };
-  }
-
-  /** A request that waits keeps its texts, also when its client has gone. */
-  async #nextTurn(characters: number): Promise<void> {
-    if (this.#slowCharacters + characters > MAX_UNREAD) throw new ApiError('Busy', 'too many large requests wait to be read; try again in a moment, or send fewer transactions at once');
-    this.#slowCharacters += characters;
-    await (this.#slow = this.#slow.then(() => othersDone()));
-    this.#slowCharacters -= characters;
   }
 
   /** From another validator, which vouches for nothing: what is wrong or does not fit is dropped, and what comes sooner than it can be read. Resolves when all is read. */

@@ -106,7 +106,7 @@ export class Controller {
     this.metrics.passes.inc({ controller: name, result: error.code });
     // A conflict only says that the object has changed since it was read.
     const level = (isBusy || error.code === 'Conflict') && failures < LOGGED_FROM ? 'debug' : 'warn';
-    this.logger[level](`pass failed: ${error.message}`, { ...about, code: error.code, failures, stack: error.stack });
+    this.logger[level](`pass failed: ${error.message}`, { ...about, code: error.code, failures, stack: error.stack && cutText(error.stack, MAX_MESSAGE_BYTES) });
     // To show it would be two more requests.
     if (isBusy && failures < LOGGED_FROM) return;
     try {

@@ -148,6 +148,11 @@ export class SchedulerReconciler implements Reconciler {
     await (['VolumePending', 'NetworkPolicyPending', 'NodeFull'].includes(code) ? this.sources.show.failed(pod, 'Unschedulable', message) : this.sources.show.failed(pod, 'SchedulerError', `${code}: ${message}`));
   }
 
+  /** Whether a place was wanted for it before its verdict was in a block. */
+  awaitsVerdict(uid: string): boolean {
+    return (this.#memory.peek(uid)?.tooEarly ?? 0) > 0;
+  }
+
   /** Whether the placement of a pod has ended, so that the ledger counts nothing of what it holds while it is there. */
   hasOutlived(uid: string): boolean {
     const decision = this.#memory.peek(uid)?.decision;

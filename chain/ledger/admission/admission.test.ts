@@ -155,6 +155,13 @@ describe('admission.verdict', () => {
     it('is stale under protocol version 1', () => expect(codesAfter(0, 1)).toEqual(['StaleVerdict', 'StaleVerdict']));
   });
 
+  it('grows stale over slow blocks, which a proposer can make up', () => {
+    chain = new ReadyChain({}, economyGenesis({ protocol: 2 }));
+    const given = chain.verdict(chain.facts('pod-1'));
+    for (let i = 0; i < 2; i++) chain.commit([], chain.header.timestamp + 31_999);
+    expect(submit(given)).toMatchObject({ code: 'StaleVerdict' });
+  });
+
   const replacements: [name: string, age: number, code: string][] = [
     ['60 s', 60_000, 'Admitted'],
     ['longer', 60_001, 'StalePolicyHeight'],

@@ -28,10 +28,14 @@ export interface VerdictContext {
   span: { from: number; to: number };
 }
 
+/** Shorter times without a block a proposer can make up, by the time that it gives its own. */
+const LEAST_HALT_MS = 30_000;
+
 /** In a block, of a verdict that was given at `time`. What waited for a chain that stood still is not all in its first block after that; version 1 did not record when it stood. */
-export function contextIn(state: Overlay, { policy, previousTimestamp, timestamp }: BlockContext, time: number): VerdictContext {
+export function contextIn(state: Overlay, { genesis, policy, previousTimestamp, timestamp }: BlockContext, time: number): VerdictContext {
   const isLate = previousTimestamp - time > VERDICT_WINDOW_MS;
-  const from = isLate ? time + chainTimeSince(state, { timestamp: previousTimestamp }, time) : previousTimestamp;
+  const leastMs = Math.max(LEAST_HALT_MS, 2 * genesis.consensus.blockTimeMs);
+  const from = isLate ? time + chainTimeSince(state, { timestamp: previousTimestamp }, time, leastMs) : previousTimestamp;
   return { reader: state, policy, span: { from, to: timestamp } };
 }
 

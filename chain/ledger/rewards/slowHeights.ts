@@ -27,8 +27,8 @@ export function noteSlowHeight(state: Overlay, { height, timestamp, previousTime
   state.write(slowKey(height), (isNew ? { ms, at: timestamp } : { ms }) satisfies SlowHeight);
 }
 
-/** What has passed since a time, ms, without that in which there was no block though there should have been. */
-export function chainTimeSince(state: Overlay, { timestamp }: Pick<BlockContext, 'timestamp'>, since: number): number {
-  const stood = state.records<SlowHeight>(SLOW).reduce((sum, { ms, at = 0 }) => sum + Math.max(0, Math.min(at, timestamp) - Math.max(at - ms, since)), 0);
+/** What has passed since a time, ms, without that in which there was no block though there should have been; of such times only those of `leastMs` or more. */
+export function chainTimeSince(state: Overlay, { timestamp }: Pick<BlockContext, 'timestamp'>, since: number, leastMs = 0): number {
+  const stood = state.records<SlowHeight>(SLOW).filter(({ ms }) => ms >= leastMs).reduce((sum, { ms, at = 0 }) => sum + Math.max(0, Math.min(at, timestamp) - Math.max(at - ms, since)), 0);
   return timestamp - since - stood;
 }
