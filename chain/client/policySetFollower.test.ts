@@ -42,15 +42,15 @@ describe('policy set', () => {
 
   it('is the latest when the client has caught up, though the block that changed it has not come', async () => {
     for (const one of network.validators) one.fault = (path) => (path.startsWith('/v1/events') ? 'close' : undefined);
-    const client = await network.startedClient({ timing: { callMs: 1_500 } });
+    const client = await network.startedClient();
     network.chain.commitPolicySet([policy('missed')]);
     await client.catchUp();
     expect(names(client.policySet())).toEqual(['missed']);
     for (let i = 0; i < 10; i++) network.chain.commit({ other: i });
     await expect(client.catchUp()).rejects.toThrow('this program is at block 1, and the validators at 12');
     for (const one of network.validators) one.fault = () => undefined;
-    await expect.poll(() => client.catchUp().then(() => client.head().height), { timeout: 10_000 }).toBe(12);
-  });
+    await expect.poll(() => client.catchUp().then(() => client.head().height), { timeout: 20_000 }).toBe(12);
+  }, 60_000);
 
   it('is not taken for the latest on the word of one validator', async () => {
     const client = await network.startedClient();

@@ -16,8 +16,8 @@ const short = winston.format((entry) => {
   return entry;
 });
 
-/** Counts warnings of one message and peer. */
-function seldom(): winston.Logform.Format {
+/** Counts warnings of one message and peer. Not by `Seldom`: their reasons differ, and the first few are all worth reading. */
+function rationed(): winston.Logform.Format {
   let minute = { number: 0, counts: new Map<string, number>() };
   return winston.format((entry) => {
     if (entry.level !== 'warn') return entry;
@@ -47,7 +47,7 @@ export function createLogger({ level, validator, file, console }: { level: LogLe
     level,
     silent: transports.length === 0,
     defaultMeta: { validator },
-    format: winston.format.combine(seldom(), winston.format.timestamp(), winston.format.errors({ stack: true }), short()),
+    format: winston.format.combine(rationed(), winston.format.timestamp(), winston.format.errors({ stack: true }), short()),
     transports,
   });
 }
