@@ -1,5 +1,6 @@
 // The validator's log: JSON lines to a file that rotates, people's lines to the console.
 import winston from 'winston';
+import { oneLine } from '../../api/oneLine.js';
 import type { LogLevel } from './config.js';
 
 export type Logger = winston.Logger;
@@ -33,7 +34,7 @@ function rationed(): winston.Logform.Format {
 
 const line = winston.format.printf(({ timestamp, level, message, validator, ...rest }) => {
   const facts = Object.entries(rest).map(([key, value]) => `${key}=${typeof value === 'string' ? value : JSON.stringify(value)}`);
-  return [timestamp, level, validator, message, ...facts].filter((part) => part !== undefined).join(' ').replaceAll(/[\p{Cc}\p{Zl}\p{Zp}]+/gu, ' ');
+  return oneLine([timestamp, level, validator, message, ...facts].filter((part) => part !== undefined).join(' '));
 });
 
 /** `file` undefined: console only. Every entry carries the validator's address. */

@@ -1,6 +1,5 @@
 // Columns for people. Cells hold what anybody may have written, such as the reason in a receipt: none can look like a line of the program's own.
-
-export const oneLine = (text: string): string => text.replaceAll(/[\p{Cc}\p{Zl}\p{Zp}]+/gu, ' ');
+import { oneLine } from '../../api/oneLine.js';
 
 const UNSEEN = /[^\P{Cc}\n\t]|\p{Default_Ignorable_Code_Point}/gu;
 const escape = (unit: string): string => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`;

@@ -5,7 +5,8 @@ import type { ChainClient } from '../../chain/client/types.js';
 import type { FeeMeter, MeterRecord, SlashRecord, UnbondingRecord } from '../../chain/economyTypes.js';
 import { stateKeys, type AccountRecord } from '../../chain/types.js';
 import { CliError } from '../bpci/cliError.js';
-import { facts, oneLine, table, timeOf } from '../bpci/table.js';
+import { oneLine } from '../../api/oneLine.js';
+import { facts, table, timeOf } from '../bpci/table.js';
 import { chainOptions, outputOption, type CommonFlags, type Print } from './options.js';
 import { withChain } from './withChain.js';
 

@@ -13,7 +13,8 @@ import type { Ballot, CaseRecord, CourtPayloads, Evidence } from '../../chain/co
 import { toHex } from '../../crypto/encoding.js';
 import type { ReceiptBundle } from '../../receipts/types.js';
 import { CliError } from '../bpci/cliError.js';
-import { facts, oneLine, table, timeOf } from '../bpci/table.js';
+import { oneLine } from '../../api/oneLine.js';
+import { facts, table, timeOf } from '../bpci/table.js';
 import { readJsonInput } from '../readInput.js';
 import { readGenesis } from './config.js';
 import { appealsOf, filedTexts } from './filedTexts.js';

@@ -1,7 +1,7 @@
 // Exit code and line for anything that ends kubectl enc: 1 when the answer is no, 2 when there is none, for the input is bad or nobody answers.
 import { ChainError } from '../../chain/client/chainError.js';
 import { CliError, endingOf } from '../bpci/cliError.js';
-import { oneLine } from '../bpci/table.js';
+import { oneLine } from '../../api/oneLine.js';
 
 const ANSWERS: readonly ChainError['code'][] = ['Refused', 'Expired', 'NotFound'];
 

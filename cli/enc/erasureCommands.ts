@@ -31,7 +31,8 @@ export async function keptNames(cluster: Pick<ClusterReader, 'get'>): Promise<Ke
 /** Lines to print. Throws CliError when there is nothing of that name, or it stays. */
 export async function erase(cluster: Pick<ClusterReader, 'server' | 'get' | 'remove'>, name: string): Promise<string[]> {
   if (!isPersonalName(name)) throw new CliError(`"${name}" is no person's name: receipts have those that begin with system: as they are, and nothing erases them`, 1);
-  const keptOf = async () => (await keptNames(cluster)).filter((kept) => [name, keptName(name)].includes(kept.name));
+  const spellings = [name, keptName(name)];
+  const keptOf = async () => (await keptNames(cluster)).filter((kept) => spellings.includes(kept.name));
   const found = await keptOf();
   if (found.length === 0) throw new CliError(`no receipt of the cluster ${cluster.server} names "${name}": it was erased before, or never asked for anything`, 1);
   for (const { secret } of found) await cluster.remove(`${SECRETS}/${secret}`);

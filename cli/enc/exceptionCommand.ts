@@ -5,7 +5,7 @@ import { exceptionHash, signException } from '../../chain/client/exceptionSignat
 import { loadKeyFile } from '../../chain/client/keyFile.js';
 import { timeFault } from '../../policy/exceptionTime.js';
 import { CliError } from '../bpci/cliError.js';
-import { oneLine } from '../bpci/table.js';
+import { oneLine } from '../../api/oneLine.js';
 import { remark } from '../runProgram.js';
 import { asRead, readObjectFile, writeObjectFile } from './objectFile.js';
 import type { Print } from './options.js';

@@ -6,7 +6,8 @@ import { accountScope, namespaceScope, objectScope } from '../../receipts/histor
 import type { Statement } from '../../receipts/types.js';
 import { verifySavedHistory, type SavedHistory } from '../../receipts/verify/verifySavedHistory.js';
 import { CliError } from '../bpci/cliError.js';
-import { oneLine, timeOf } from '../bpci/table.js';
+import { oneLine } from '../../api/oneLine.js';
+import { timeOf } from '../bpci/table.js';
 import { inputName, readJsonInput } from '../readInput.js';
 import { isNamespace, isObject, showObject } from './objectKinds.js';
 import { objectNamed } from './objectNamed.js';

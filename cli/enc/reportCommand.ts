@@ -11,7 +11,8 @@ import { HISTORY_FILE, NOT_SHOWN, receiptFile, type ReportHeader } from '../../r
 import type { SavedHistory } from '../../receipts/verify/verifySavedHistory.js';
 import { CliError } from '../bpci/cliError.js';
 import { utcTime } from '../bpci/flags.js';
-import { oneLine, timeOf } from '../bpci/table.js';
+import { oneLine } from '../../api/oneLine.js';
+import { timeOf } from '../bpci/table.js';
 import { inputName } from '../readInput.js';
 import { periodOf, readHistory } from './historyCommand.js';
 import { chainOptions, type CommonFlags, type Print } from './options.js';

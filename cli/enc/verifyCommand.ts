@@ -4,7 +4,7 @@ import type { ReceiptBundle } from '../../receipts/types.js';
 import { MAX_BUNDLE_BYTES, readBundle } from '../../receipts/verify/readBundle.js';
 import { verifyReceipt } from '../../receipts/verify/verifyReceipt.js';
 import { CliError } from '../bpci/cliError.js';
-import { oneLine } from '../bpci/table.js';
+import { oneLine } from '../../api/oneLine.js';
 import { inputName, readInput } from '../readInput.js';
 import { checksOf, describeReceipt, namesOf } from './describeReceipt.js';
 import { chainOptions, outputOption, type Output, type Print } from './options.js';

@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs';
 import type { Server } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { settlesWithin } from '../../../api/settlesWithin.js';
 import { hostAndPort } from '../../../api/listen.js';
 import { parseAnswer } from '../../../api/parseAnswer.js';
 import { VERSION } from '../../../api/version.js';
@@ -343,7 +344,7 @@ export class Relay {
     if (isThere()) return true;
     let leave!: () => void;
     const reached = new Promise<void>((resolve) => (leave = this.#onCommit(() => void (isThere() && resolve()))));
-    await Promise.race([reached, sleep(REACH_MS, undefined, { ref: false })]);
+    await settlesWithin(reached, REACH_MS);
     leave();
     return isThere();
   }

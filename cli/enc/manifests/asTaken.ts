@@ -4,7 +4,7 @@ import { hashOfJson } from '../../../chain/client/hashOfJson.js';
 import { requiredBy } from '../../../policy/court/checkAgreements.js';
 import { missingApprovals, whyNotTaken } from '../../../policy/missingApprovals.js';
 import type { PolicySet } from '../../../policy/types.js';
-import { oneLine } from '../../bpci/table.js';
+import { oneLine } from '../../../api/oneLine.js';
 
 const namesake = <T extends { name: string }>(list: readonly T[] | undefined, name: string) => list?.find((one) => one.name === name);
 

@@ -1,7 +1,8 @@
 // What kubectl enc test prints: a table for people, JSON and JUnit XML for a CI.
 import { describeViolation } from '../../../policy/message.js';
 import type { Violation } from '../../../policy/types.js';
-import { oneLine, table } from '../../bpci/table.js';
+import { oneLine } from '../../../api/oneLine.js';
+import { table } from '../../bpci/table.js';
 import { showObject } from '../objectKinds.js';
 import type { Judged } from './judge.js';
 
