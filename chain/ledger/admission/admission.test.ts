@@ -174,6 +174,18 @@ describe('admission.verdict', () => {
     expect(submit({ facts, verdict: evaluate(old, facts) })).toMatchObject({ code });
   });
 
+  it('by a set that was replaced just before a halt is taken after it, although policies change again; the set is forgotten after a minute of blocks', () => {
+    chain = new ReadyChain({}, economyGenesis({ protocol: 2 }));
+    const old = policySetAt(chain.state, 1)!;
+    chain.run('operator', 'policy.put', policyPut('second'));
+    const facts = chain.facts('pod-1', { time: chain.header.timestamp + 1_000 });
+    chain.run('operator', 'policy.put', policyPut('third'), chain.header.timestamp + 1_000_000);
+    expect(submit({ facts, verdict: evaluate(old, facts) })).toMatchObject({ code: 'Admitted' });
+    for (let i = 0; i < 31; i++) chain.commit([], chain.header.timestamp + 2_000);
+    chain.run('operator', 'policy.put', policyPut('fourth'));
+    expect(policyPointer(chain.state).recent).toHaveLength(1);
+  });
+
   it('cannot name a policy set that is not there yet', () => {
     const { facts, verdict } = chain.verdict(chain.facts('pod-1'));
     expect(submit({ facts, verdict: { ...verdict, policyHeight: chain.nextHeight } })).toMatchObject({

@@ -14,8 +14,8 @@ import {
 import { firstDifference } from '../firstDifference.js';
 import { Refusal } from '../ledgerError.js';
 import type { BlockContext } from '../operation.js';
+import { judgedAt } from '../policySet/judgedAt.js';
 import { policySetAt } from '../policySet/policySet.js';
-import { chainTimeSince } from '../rewards/slowHeights.js';
 import { recordAt, type Overlay, type StateReader } from '../state.js';
 
 export interface VerdictContext {
@@ -28,15 +28,9 @@ export interface VerdictContext {
   span: { from: number; to: number };
 }
 
-/** Shorter times without a block a proposer can make up, by the time that it gives its own. */
-const LEAST_HALT_MS = 30_000;
-
-/** In a block, of a verdict that was given at `time`. What waited for a chain that stood still is not all in its first block after that; version 1 did not record when it stood. */
-export function contextIn(state: Overlay, { genesis, policy, previousTimestamp, timestamp }: BlockContext, time: number): VerdictContext {
-  const isLate = previousTimestamp - time > VERDICT_WINDOW_MS;
-  const leastMs = Math.max(LEAST_HALT_MS, 2 * genesis.consensus.blockTimeMs);
-  const from = isLate ? time + chainTimeSince(state, { timestamp: previousTimestamp }, time, leastMs) : previousTimestamp;
-  return { reader: state, policy, span: { from, to: timestamp } };
+/** In a block, of a verdict that was given at `time`. What waited for a chain that stood still is not all in its first block after that. */
+export function contextIn(state: Overlay, block: BlockContext, time: number): VerdictContext {
+  return { reader: state, policy: block.policy, span: { from: judgedAt(state, block, time), to: block.timestamp } };
 }
 
 /** Throws Refusal 'StaleVerdict', 'UnknownPolicyHeight', 'StalePolicyHeight', 'UnknownWorkload', 'AdmissionConflict', 'DecisionMismatch' or 'VerdictMismatch'. */

@@ -62,7 +62,7 @@ function deployedBefore(
   { name, uid, generation }: Operation<'agreement.deploy'>['payload'],
   known: AgreementRecord,
   state: Overlay,
-  block: { height: number; timestamp: number },
+  block: BlockContext,
   sender: string,
 ): Effect {
   if (known.state !== 'InForce')
@@ -180,7 +180,7 @@ function terminate({ payload: { name, uid, reason }, body, state, block }: Opera
 
 function agreeToTerminate(
   state: Overlay,
-  block: { height: number; timestamp: number },
+  block: BlockContext,
   member: PolicySetMember,
   { spec, party, reason }: { spec: AgreementSpec; party: string; reason: string },
 ): Effect {

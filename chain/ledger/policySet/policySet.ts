@@ -5,14 +5,17 @@ import type { PolicySet } from '../../../policy/types.js';
 import { stateKeys, VERDICT_WINDOW_MS, type PolicySetMember, type PolicySetPointer, type PolicySetRecord } from '../../types.js';
 import { assemblePolicySet } from '../../client/assemblePolicySet.js';
 import { LedgerError, Refusal } from '../ledgerError.js';
+import type { BlockContext } from '../operation.js';
 import { protocolAt } from '../protocol/protocol.js';
 import { recordAt, type Overlay, type StateReader } from '../state.js';
+import { judgedAt } from './judgedAt.js';
 import { specBytes } from './specBytes.js';
 
 /** Keeps a version of the set, which is one record, at a size that clients can fetch and hash in milliseconds. */
 export const MAX_MEMBERS = 2_000;
 
 type MemberKind = PolicySetMember['kind'];
+type At = Pick<BlockContext, 'genesis' | 'height' | 'timestamp' | 'previousTimestamp'>;
 
 // A remembered set counts only for the same content: two proposals for one height may make different sets.
 const sets = new LRUCache<number, { text: string; set: PolicySet }>({ maxSize: 32, sizeCalculation: ({ set }) => Math.min(16, 1 + Math.floor(bytesOf(set) / 2 ** 22)) });
@@ -64,7 +67,7 @@ export function findMember(state: Overlay, kind: MemberKind, name: string): Poli
 }
 
 /** Adds the member, or puts it in the place of the one of its kind and name. Throws Refusal 'LimitReached'. */
-export function putMember(state: Overlay, at: { height: number; timestamp: number }, member: Omit<PolicySetMember, 'hash'>, spec: object): void {
+export function putMember(state: Overlay, at: At, member: Omit<PolicySetMember, 'hash'>, spec: object): void {
   if (currentMembers(state).length >= MAX_MEMBERS && !findMember(state, member.kind, member.name))
     throw new Refusal('LimitReached', `the policy set has ${MAX_MEMBERS} members, which is the most it may have; remove some first`);
   const hash = sha256OfJson(spec);
@@ -72,22 +75,19 @@ export function putMember(state: Overlay, at: { height: number; timestamp: numbe
   changeMembers(state, at, (members) => [...members.filter((other) => !sameObject(other, member)), { ...member, hash }].sort(byKindAndName));
 }
 
-export function removeMember(state: Overlay, at: { height: number; timestamp: number }, member: PolicySetMember): void {
+export function removeMember(state: Overlay, at: At, member: PolicySetMember): void {
   changeMembers(state, at, (members) => members.filter((other) => !sameObject(other, member)));
 }
 
 /** Makes this block's version of the set from the current one; all changes of a block make one version. */
-export function changeMembers(
-  state: Overlay,
-  { height, timestamp }: { height: number; timestamp: number },
-  change: (members: readonly PolicySetMember[]) => PolicySetMember[],
-): void {
+export function changeMembers(state: Overlay, at: At, change: (members: readonly PolicySetMember[]) => PolicySetMember[]): void {
+  const { height, timestamp } = at;
   const members = change(currentMembers(state));
   const pointer = state.read<PolicySetPointer>(stateKeys.currentPolicySet)!;
   const protocol = protocolAt(state, height);
   state.write(stateKeys.policySet(height), { policyHeight: height, ...(protocol >= 2 ? { protocol } : {}), members } satisfies PolicySetRecord);
   if (pointer.policyHeight === height) return;
-  const recent = pointer.recent.filter(({ replacedAt }) => replacedAt >= timestamp - VERDICT_WINDOW_MS);
+  const recent = pointer.recent.filter(({ replacedAt }) => replacedAt >= (protocol >= 2 ? judgedAt(state, at, replacedAt) : timestamp) - VERDICT_WINDOW_MS);
   const replaced = { policyHeight: pointer.policyHeight, replacedAt: timestamp };
   state.write(stateKeys.currentPolicySet, { policyHeight: height, recent: [...recent, replaced] } satisfies PolicySetPointer);
 }
