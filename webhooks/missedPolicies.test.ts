@@ -9,7 +9,7 @@ function makeReplica(receipt: number, now: number) {
   const head = { height: 100, timestamp: 0 } as BlockHeader;
   const itemsAt = (path: string) => (path.endsWith('/bisopolicies') ? [{ metadata: { name: 'new' } }, { metadata: { name: 'gold' }, status: { latestReceipt: { height: receipt } } }] : []);
   const [get, warn] = [vi.fn((path: string) => Promise.resolve({ metadata: {}, items: itemsAt(path) })), vi.fn()];
-  return { clock, head, get, warn, missed: new MissedPolicies({ api: { get: get as never }, client: { head: () => head }, logger: { warn }, blockTimeMs: 2_000, now: () => clock.now }) };
+  return { clock, head, get, warn, missed: new MissedPolicies({ api: { get: get as never }, client: { policyHead: () => head }, logger: { warn }, blockTimeMs: 2_000, now: () => clock.now }) };
 }
 
 it('asks the API server nothing while blocks come', async () => {
@@ -32,7 +32,7 @@ it.each([
   const { missed, head, warn } = makeReplica(101, 12_001);
   await missed.look();
   await missed.look();
-  expect(missed.fault).toBe('this webhook replica has had no block since 100, and BisoPolicy gold has a receipt in block 101');
+  expect(missed.fault).toBe('this webhook replica knows the policies of block 100, and BisoPolicy gold has a receipt in block 101');
   expect(warn).toHaveBeenCalledOnce();
   Object.assign(head, later);
   expect(missed.fault).toBeUndefined();

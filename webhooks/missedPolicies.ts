@@ -20,7 +20,7 @@ interface Registered extends KubeObject {
 
 export interface MissedSources {
   api: Pick<KubeApi, 'get'>;
-  client: Pick<ChainClient, 'head'>;
+  client: Pick<ChainClient, 'policyHead'>;
   logger: Pick<Logger, 'warn'>;
   blockTimeMs: number;
   now: () => number;
@@ -37,13 +37,13 @@ export class MissedPolicies {
   get fault(): string | undefined {
     const { height, object } = this.#newest;
     if (height === 0) return undefined;
-    const own = this.sources.client.head().height;
-    return own < height && this.#isOverdue ? `this webhook replica has had no block since ${own}, and ${object} has a receipt in block ${height}` : undefined;
+    const own = this.sources.client.policyHead().height;
+    return own < height && this.#isOverdue ? `this webhook replica knows the policies of block ${own}, and ${object} has a receipt in block ${height}` : undefined;
   }
 
   get #isOverdue(): boolean {
     const { client, blockTimeMs, now } = this.sources;
-    const { height, timestamp } = client.head();
+    const { height, timestamp } = client.policyHead();
     if (height !== this.#seen.height) this.#seen = { height, at: now() };
     // The block's time alone would not do with a clock that is behind, nor when it was seen with a validator that doles old ones out.
     return now() - Math.min(timestamp, this.#seen.at) > blockTimeMs + OVERDUE_MS;

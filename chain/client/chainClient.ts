@@ -102,7 +102,7 @@ class VerifyingChainClient implements ChainClient {
     await startAtLatest(this.#chain, this.#validators, this.#timing, this.#headFile === undefined ? undefined : loadHead(this.#headFile));
     const { head } = this.#chain;
     const edge = await logEdgeAt(this.#validators, head, this.#timing.callMs);
-    await this.#policies.start(head.height);
+    await this.#policies.start(head);
     this.#mustRun();
     const waitedMs = () => this.#results.waitedMs;
     const onBlock = (block: FinalisedBlock, results: FinalisedResult[]): void => this.#blockFinal(block, results);
@@ -126,6 +126,10 @@ class VerifyingChainClient implements ChainClient {
 
   head(): BlockHeader {
     return this.#chain.head;
+  }
+
+  policyHead(): BlockHeader {
+    return this.#policies.lastSure ?? this.head();
   }
 
   async catchUp(): Promise<void> {

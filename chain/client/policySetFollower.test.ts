@@ -52,6 +52,20 @@ describe('policy set', () => {
     await expect.poll(() => client.catchUp().then(() => client.head().height), { timeout: 20_000 }).toBe(12);
   }, 60_000);
 
+  it('is known to be behind while blocks come and its change cannot be read', async () => {
+    const client = await network.startedClient();
+    network.chain.commit({ other: 0 });
+    await expect.poll(() => client.policyHead().height).toBe(2);
+    for (const one of network.validators) one.fault = (path) => (path.startsWith('/v1/state') ? 'close' : undefined);
+    network.chain.commitPolicySet([policy('unread')]);
+    network.chain.commit({ other: 1 });
+    await expect.poll(() => client.head().height).toBe(4);
+    expect(client.policyHead().height).toBe(2);
+    for (const one of network.validators) one.fault = () => undefined;
+    await expect.poll(() => client.policyHead().height, { timeout: 20_000 }).toBe(4);
+    expect(names(client.policySet())).toEqual(['unread']);
+  }, 60_000);
+
   it('is not taken for the latest on the word of one validator', async () => {
     const client = await network.startedClient();
     await Promise.all(network.validators.slice(1).map((one) => one.stop()));

@@ -1,6 +1,7 @@
 // The policy set in force, assembled from proved records and objects named by hash, and read again when a block may have changed it (ADR 2).
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { PolicySet } from '../../policy/types.js';
+import type { BlockHeader } from '../../receipts/types.js';
 import { stateKeys, type FinalisedBlock, type PolicySetPointer, type PolicySetRecord } from '../types.js';
 import { assemblePolicySet } from './assemblePolicySet.js';
 import { ChainError } from './chainError.js';
@@ -28,6 +29,9 @@ export class PolicySetFollower {
   #objects = new Map<string, object>();
   /** The height the next reading must be of; 0 when none is due. */
   #due = 0;
+  /** Of the latest block. */
+  #head: BlockHeader | undefined;
+  #lastSure: BlockHeader | undefined;
   #reading: Promise<void> | undefined;
   #timer: NodeJS.Timeout | undefined;
   #stopped = false;
@@ -45,8 +49,9 @@ export class PolicySetFollower {
     return this.#set;
   }
 
-  async start(minHeight: number): Promise<void> {
-    await this.#read(minHeight);
+  async start(head: BlockHeader): Promise<void> {
+    await this.#read(head.height);
+    this.#head = head;
     this.#timer = setInterval(() => this.refresh(1), this.timing.policyMs);
   }
 
@@ -63,7 +68,16 @@ export class PolicySetFollower {
   }
 
   blockFinal(block: FinalisedBlock): void {
-    if (this.#set && mayChangePolicySet(block, this.#set)) this.refresh(block.header.height);
+    const before = this.#head;
+    this.#head = block.header;
+    if (!this.#set || !mayChangePolicySet(block, this.#set)) return;
+    this.#lastSure ??= before;
+    this.refresh(block.header.height);
+  }
+
+  /** While a block may have changed the set, and that is not read yet: the latest of which `current` is known to be the set. */
+  get lastSure(): BlockHeader | undefined {
+    return this.#lastSure;
   }
 
   /** Whether a reading that was asked for is not over yet. */
@@ -78,10 +92,11 @@ export class PolicySetFollower {
 
   async #readDue(): Promise<void> {
     for (let pause = this.timing.retryMs; this.#due > 0 && !this.#stopped;) {
-      const due = this.#due;
+      const [due, head] = [this.#due, this.#head];
       try {
         await this.#read(due);
         if (this.#due === due) this.#due = 0;
+        this.#lastSure &&= this.isDue ? head : undefined;
         pause = this.timing.retryMs;
       } catch (error) {
         this.logger.warn('the policy set could not be read; the one before stays', {

@@ -13,7 +13,7 @@ export class SlowRequests {
 
   constructor(private readonly mostCharacters: number) {}
 
-  /** When too much waits, the largest is rejected with ApiError 'Busy': whoever fills it keeps no ordinary batch out. */
+  /** When too much waits, the largest is rejected with ApiError 'Busy': whoever fills it keeps no smaller one out. */
   nextTurn(characters: number): Promise<void> {
     return new Promise((resolve, refuse) => {
       const waiter = { characters, refuse };

@@ -55,6 +55,7 @@ export class MemoryChain implements ChainClient {
   head(): BlockHeader {
     return this.ledger.header;
   }
+  policyHead = (): BlockHeader => this.head();
   catchUp = (): Promise<void> => Promise.resolve();
   validatorChanges = (): Promise<never[]> => Promise.resolve([]);
   headerAt(): Promise<never> {

@@ -43,7 +43,7 @@ async function run(config: TrafficLightConfig): Promise<void> {
     metrics.seconds.observe(milliseconds / 1_000);
     if (milliseconds > config.decisionLatencyMs) metrics.slow.inc();
   };
-  const isStale = () => isStaleAt(client.head().timestamp, config.genesis.consensus.blockTimeMs, Date.now());
+  const isStale = () => isStaleAt(client.policyHead().timestamp, config.genesis.consensus.blockTimeMs, Date.now());
   let ready = false;
   const app = createApp({
     now: Date.now,

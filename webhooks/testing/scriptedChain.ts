@@ -55,6 +55,7 @@ export class ScriptedChain implements ChainClient {
   start = async (): Promise<void> => undefined;
   stop = async (): Promise<void> => undefined;
   head = (): never => this.#unused('head');
+  policyHead = (): never => this.#unused('policyHead');
   catchUp = (): never => this.#unused('catchUp');
   validatorChanges = (): never => this.#unused('validatorChanges');
   headerAt = (): never => this.#unused('headerAt');
