@@ -10,7 +10,7 @@ const node = (name: string, version: string, uid = `uid-${name}`, labels: Record
 
 type List = { items: KubeObject[]; version: string; next?: string } | { fault: Error };
 /** One watch of the script: lines, then how it ends; without an end it stays open. */
-type Watch = { accepted?: Promise<void>; lines?: [string, KubeObject | object][]; end?: 'ends' | Error };
+type Watch = { refused?: Error; accepted?: Promise<void>; lines?: [string, KubeObject | object][]; end?: 'ends' | Error };
 
 function makeInformer(lists: List[], watches: Watch[], indexBy?: (object: KubeObject) => string | undefined, present = '99') {
   const asked: Record<string, unknown>[] = [];
@@ -28,7 +28,8 @@ function makeInformer(lists: List[], watches: Watch[], indexBy?: (object: KubeOb
     watch: async (_path: string, query: Record<string, unknown>, onLine: (line: unknown) => void, signal: AbortSignal, begun: () => void) => {
       asked.push(query);
       tell = onLine;
-      const { accepted, lines = [], end } = watches.shift() ?? {};
+      const { refused, accepted, lines = [], end } = watches.shift() ?? {};
+      if (refused) throw refused;
       await accepted;
       begun();
       for (const [type, object] of lines) onLine({ type, object });
@@ -260,5 +261,42 @@ describe('Informer', () => {
     await informer.start();
     await vi.waitFor(() => expect(informer.byIndex('y').map(({ metadata }) => metadata.name)).toEqual(['a']));
     expect(informer.byIndex('x')).toEqual([]);
+  });
+});
+
+describe('catching up', () => {
+  const busy = new KubeError('TooManyRequests', 429, 'later');
+
+  it('brings what a watch that hangs has kept back', async () => {
+    const { informer } = makeInformer([{ items: [], version: '10' }], [{}, { lines: [['ADDED', node('missed', '11')]] }]);
+    await informer.start();
+    await expect.poll(() => informer.following).toBe(true);
+    expect(await informer.catchUp(5_000)).toBe(true);
+    expect(informer.get('missed')).toBeDefined();
+  });
+
+  it('waits for a list where the new watch is told that it is too old', async () => {
+    const { informer } = makeInformer([{ items: [node('a', '1')], version: '10' }, { items: [], version: '20' }], [{}, { end: gone }]);
+    await informer.start();
+    await expect.poll(() => informer.following).toBe(true);
+    expect(await informer.catchUp(5_000)).toBe(true);
+    expect(informer.list()).toEqual([]);
+  });
+
+  it('fails while the API server refuses, and the informer says for how long it has', async () => {
+    const watches: Watch[] = Array.from({ length: 1_000 }, () => ({ refused: busy }));
+    const { informer } = makeInformer([{ items: [], version: '10' }], watches);
+    await informer.start();
+    expect(await informer.catchUp(300)).toBe(false);
+    expect(informer.failingMs).toBeGreaterThan(0);
+    watches.length = 0;
+    expect(await informer.catchUp(5_000)).toBe(true);
+    expect(informer.failingMs).toBe(0);
+  });
+
+  it('does not wait for a kind that is not defined', async () => {
+    const { informer } = makeInformer(Array.from({ length: 1_000 }, () => ({ fault: new KubeError('NotFound', 404, 'no such resource') })), []);
+    await informer.start();
+    expect([await informer.catchUp(5_000), informer.failingMs]).toEqual([true, 0]);
   });
 });

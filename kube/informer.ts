@@ -1,4 +1,5 @@
 // A local copy of one kind of object, kept up to date by list and watch: lists again on 410 Gone, reconnects, and tells each change once.
+import { setTimeout as sleep } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import type { Logger } from 'winston';
 import { backoffMs } from './backoff.js';
@@ -36,6 +37,8 @@ const QUIET_MS = 75_000;
 const RETRY = { baseMs: 200, maxMs: 10_000 };
 /** A watch that ends sooner than this did not work, whatever it ended with. */
 const LASTING_MS = 5_000;
+/** What a watch has missed comes as soon as it begins: it is over after a pause of this length, or after so many lengths without one. */
+const BACKLOG = { pauseMs: 100, most: 10 };
 const EXPIRED = ['Expired', 'Gone'];
 /** No answer, or that of an API server that is busy or just starting. */
 const LATER = [0, 429, 503];
@@ -63,6 +66,14 @@ export class Informer<T extends KubeObject> {
   #resourceVersion = '';
   #synced = false;
   #following = false;
+  /** Its definition was not found when it was last asked for. */
+  #isUndefined = false;
+  #failingSince: number | undefined;
+  readonly #counts = { watches: 0, lines: 0 };
+  /** Attempts in a row that ended soon. */
+  #short = 0;
+  /** Ends the watch that is open, or the pause before the next. */
+  #interrupt: () => void = () => undefined;
 
   constructor(
     private readonly api: KubeApi,
@@ -78,6 +89,10 @@ export class Informer<T extends KubeObject> {
   /** Whether the copy is kept up to date: not while the API server does not answer, or answers with errors. */
   get following(): boolean {
     return this.#following;
+  }
+  /** For how long it has been trying in vain to follow, ms; 0 when it is not. */
+  get failingMs(): number {
+    return this.#failingSince === undefined ? 0 : performance.now() - this.#failingSince;
   }
   get(key: string): T | undefined {
     return this.#objects.get(key);
@@ -109,20 +124,32 @@ export class Informer<T extends KubeObject> {
     void this.start();
     return this.#firstAnswer;
   }
+  /** Whether, within the time, a new watch has told what the copy had missed: the one before may have failed, or hang. Call it after start(). */
+  async catchUp(withinMs: number): Promise<boolean> {
+    const [before, deadline] = [this.#counts.watches, performance.now() + withinMs];
+    this.#short = 0;
+    this.#interrupt();
+    for (let seen: number | undefined, busy = 0; performance.now() < deadline && !this.#abort.signal.aborted; ) {
+      await sleep(BACKLOG.pauseMs);
+      const lines = this.#following && this.#counts.watches > before ? this.#counts.lines : undefined;
+      if (this.#isUndefined || (lines !== undefined && (lines === seen || ++busy > BACKLOG.most))) return true;
+      seen = lines;
+    }
+    return false;
+  }
   async stop(): Promise<void> {
     this.#abort.abort();
     await this.#running;
   }
 
   async #run(): Promise<void> {
-    let short = 0;
     while (!this.#abort.signal.aborted) {
       const began = performance.now();
-      const failed = await this.#follow(short);
+      const failed = await this.#follow(this.#short);
       if (this.#abort.signal.aborted) return;
-      short = performance.now() - began < LASTING_MS ? short + 1 : 1;
+      this.#short = performance.now() - began < LASTING_MS ? this.#short + 1 : 1;
       // What ends as it should, or is too old, is begun again at once; but not over and over.
-      const failures = failed ? short : short - 1;
+      const failures = failed ? this.#short : this.#short - 1;
       if (failures > 0) await this.#pause(backoffMs(failures, { ...RETRY, random: this.options.random ?? Math.random }));
     }
   }
@@ -141,10 +168,13 @@ export class Informer<T extends KubeObject> {
       this.metrics.restarts.inc({ kind, cause: code });
       if (isKubeError(error, ...EXPIRED)) {
         this.#resourceVersion = '';
+        this.#failingSince = undefined;
         return false;
       }
+      this.#isUndefined = isKubeError(error, 'NotFound');
+      this.#failingSince = this.#isUndefined ? undefined : (this.#failingSince ?? performance.now());
       // Somebody has deleted its definition: there are none, and whoever needs other kinds does not wait for it.
-      if (isKubeError(error, 'NotFound') && !this.#synced) this.#isSynced();
+      if (this.#isUndefined && !this.#synced) this.#isSynced();
       if (error instanceof KubeError && !LATER.includes(error.status)) this.#tellAnswered();
       this.logger.warn(`watching ${collection}: ${message}`, { kind, code, failures: failures + 1 });
       return true;
@@ -167,6 +197,7 @@ export class Informer<T extends KubeObject> {
         resolve();
       }
       signal.addEventListener('abort', done);
+      this.#interrupt = done;
     });
   }
 
@@ -205,10 +236,18 @@ export class Informer<T extends KubeObject> {
     const timer = setTimeout(() => quiet.abort(), QUIET_MS);
     const onLine = (line: unknown) => {
       timer.refresh();
+      this.#counts.lines += 1;
       this.#line(line as WatchLine<T>);
     };
+    const onOpen = () => {
+      this.#following = true;
+      this.#isUndefined = false;
+      this.#failingSince = undefined;
+      this.#counts.watches += 1;
+      this.#interrupt = () => quiet.abort();
+    };
     try {
-      await this.api.watch(this.resource.collection, query, onLine, AbortSignal.any([this.#abort.signal, quiet.signal]), () => (this.#following = true));
+      await this.api.watch(this.resource.collection, query, onLine, AbortSignal.any([this.#abort.signal, quiet.signal]), onOpen);
     } catch (error) {
       // There may have been nothing to tell.
       if (!quiet.signal.aborted || !this.#following) throw error;

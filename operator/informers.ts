@@ -1,4 +1,5 @@
 // The local copies of everything the operator watches.
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Agreement, BisoPolicy, Dispute, EncCluster, PolicyException, Proposal, TrafficRule, Workload } from '../api/index.js';
 import { LABELS } from '../api/labels.js';
 import { MANAGED_SELECTOR, OTHERS_SELECTOR, type NetworkPolicy } from './enforcement/networkPolicies.js';
@@ -63,6 +64,33 @@ export type Informers = ReturnType<typeof createInformers>;
 export function notSynced({ all }: Pick<Informers, 'all'>): string | undefined {
   const missing = all.filter(({ synced }) => !synced).map(({ resource }) => resource.kind);
   return missing.length === 0 ? undefined : `not synced: ${missing.join(', ')}`;
+}
+
+/** Longer than an API server takes to start again. */
+const BEHIND_MS = 20_000;
+const LOOK_EVERY_MS = 5_000;
+
+const notFollowed = (informers: Informers['all']): string | undefined =>
+  informers.length === 0 ? undefined : `the API server does not tell of changes to: ${informers.map(({ resource }) => resource.kind).join(', ')}`;
+
+/** Undefined unless some local copies have not been kept up to date for long. */
+export const behind = ({ all }: Pick<Informers, 'all'>): string | undefined => notFollowed(all.filter(({ failingMs }) => failingMs > BEHIND_MS));
+
+/** Resolves when every local copy is complete, and has what it may have missed; rejects if that takes long. */
+export async function catchUpInformers({ all }: Pick<Informers, 'all'>, withinMs = BEHIND_MS): Promise<void> {
+  await Promise.all(all.map((informer) => informer.start()));
+  const caughtUp = await Promise.all(all.map((informer) => informer.catchUp(withinMs)));
+  const fault = notFollowed(all.filter((_, at) => !caughtUp[at]));
+  if (fault !== undefined) throw new Error(fault);
+}
+
+/** Rejects when some are behind, or `until` is aborted; never resolves. */
+export async function informersLost(informers: Pick<Informers, 'all'>, until: AbortSignal, everyMs = LOOK_EVERY_MS): Promise<never> {
+  for (;;) {
+    await sleep(everyMs, undefined, { signal: until });
+    const fault = behind(informers);
+    if (fault !== undefined) throw new Error(fault);
+  }
 }
 
 /** Resolves when nothing more is asked of the API server. */

@@ -1,7 +1,7 @@
 // Leads while this process holds the lease, and stands by again when it lost it: a process that ended instead would be started again later each time.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { untilReached } from '../chain/client/untilReached.js';
-import { createInformers, notSynced, stopInformers, type Informers } from './informers.js';
+import { behind, createInformers, informersLost, notSynced, stopInformers, type Informers } from './informers.js';
 import { chainLost } from './ledger/chainLost.js';
 import { PodBooks } from './ledger/podBooks.js';
 import { Operator, type OperatorOptions } from './operator.js';
@@ -41,7 +41,7 @@ export class Leadership {
 
   /** Undefined when it leads or can take over at once: with complete copies of the cluster and of the ledger's pods. */
   notReady(): string | undefined {
-    return this.#fault ?? notSynced(this.#informers) ?? (this.#books.synced ? undefined : 'not synced: the pods of the ledger');
+    return this.#fault ?? notSynced(this.#informers) ?? behind(this.#informers) ?? (this.#books.synced ? undefined : 'not synced: the pods of the ledger');
   }
 
   /** Resolves after stop(). */
@@ -100,8 +100,9 @@ export class Leadership {
       logger.info('leading', { identity, chainId: client.chainId, height: client.head().height });
       return over;
     });
-    // Another may reach the validators.
-    await Promise.race([over, leading, starting.then(() => chainLost(client, () => operator.isUnanswered, turn.signal))]).catch((error: unknown) => this.#cannot(error));
+    // Another may reach the validators, or hear from the API server.
+    const lost = starting.then(() => Promise.race([chainLost(client, () => operator.isUnanswered, turn.signal), informersLost(this.#informers, turn.signal)]));
+    await Promise.race([over, leading, lost]).catch((error: unknown) => this.#cannot(error));
     turn.abort();
     await Promise.race([operator.stop(), sleep(this.graceMs)]);
     // What has not ended waits for the API server, or for a block: it changes nothing in the cluster any more.

@@ -23,6 +23,11 @@ import { honestVerdict } from './testing/honestVerdict.js';
 import { MemoryChain } from './testing/memoryChain.js';
 import { silentLogger } from './testing/silentLogger.js';
 
+const quietWatch: KubeApi['watch'] = (_path, _query, _onLine, signal, begun) => {
+  begun?.();
+  return new Promise((resolve) => signal.addEventListener('abort', () => resolve()));
+};
+
 /** A cluster with one object of each of these collections, which takes whatever is written. */
 const clusterOf = (objects: Record<string, KubeObject>, written: (path: string, object: object) => void = () => undefined) => {
   const write = (path: string, object: KubeObject) => {
@@ -31,7 +36,7 @@ const clusterOf = (objects: Record<string, KubeObject>, written: (path: string, 
   };
   return {
     get: (path: string) => (path.includes('/deployments/') ? Promise.reject(new KubeError('NotFound', 404, path)) : Promise.resolve({ items: objects[path] ? [objects[path]] : [], metadata: { resourceVersion: '1' } })),
-    watch: () => new Promise(() => undefined),
+    watch: quietWatch,
     patch: (path: string, _type: string, object: KubeObject) => write(path, object),
     create: write,
   } as unknown as KubeApi;
@@ -234,9 +239,9 @@ it('closes the flows of pods whose namespace it hears of after them, and makes i
   expect(ledger.run('webhook', 'admission.verdict', honestVerdict(client.policySet(), pod, { time: ledger.nextTime, labels, workload: null }))).toMatchObject({ code: 'Admitted' });
   const written: string[] = [];
   let tell: (line: unknown) => void = () => undefined;
-  const watch: KubeApi['watch'] = (path, _query, onLine) => {
+  const watch: KubeApi['watch'] = (path, query, onLine, ...more) => {
     if (path === RESOURCES.Namespace.collection) tell = onLine;
-    return new Promise(() => undefined);
+    return quietWatch(path, query, onLine, ...more);
   };
   const workload = sample('Workload');
   Object.assign(workload.metadata, { namespace: 'payments', uid: 'w', generation: 1, resourceVersion: '1', finalizers: [FINALIZER] });
@@ -259,9 +264,9 @@ it('reports what a pod of others holds of its node when that is resized in place
   const node = { metadata: { name: 'eu-1', uid: 'n', resourceVersion: '1' }, status: { conditions: [{ type: 'Ready', status: 'True' }] } };
   const asking = (memory: string) => ({ metadata: { namespace: 'free', name: 'cache', uid: 'c', resourceVersion: memory }, spec: { nodeName: 'eu-1', containers: [{ name: 'main', resources: { requests: { memory } } }] } });
   let tell: (line: unknown) => void = () => undefined;
-  const watch: KubeApi['watch'] = (path, _query, onLine) => {
+  const watch: KubeApi['watch'] = (path, query, onLine, ...more) => {
     if (path === RESOURCES.Pod.collection) tell = onLine;
-    return new Promise(() => undefined);
+    return quietWatch(path, query, onLine, ...more);
   };
   const api = { ...clusterOf({ [RESOURCES.Node.collection]: node, [RESOURCES.Pod.collection]: asking('1000') }), watch, patch: async () => node } as KubeApi;
   const [logger, metrics] = [silentLogger(), createMetrics()];

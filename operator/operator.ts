@@ -14,7 +14,7 @@ import { EnforcementWatch } from './enforcement/enforcementWatch.js';
 import { HiddenPodWatch } from './enforcement/hiddenPodWatch.js';
 import { NodeRegions } from './enforcement/nodeRegions.js';
 import { RunningPods } from './enforcement/runningPods.js';
-import type { Informers } from './informers.js';
+import { catchUpInformers, type Informers } from './informers.js';
 import { Journal } from './journal/journal.js';
 import { JournalStore, type JournalPlace } from './journal/journalStore.js';
 import { ChainClock } from './ledger/chainClock.js';
@@ -148,8 +148,8 @@ export class Operator {
   /** Resolves when the local copies are complete and the controllers run. */
   async start(): Promise<void> {
     const { client, books } = this.options;
-    await Promise.all([...this.#informers.all.map((informer) => informer.start()), books.start(), this.#journal.resume()]);
-    // One that was cut off while it stood by would enforce policies that are gone.
+    // One that was cut off while it stood by would remove the NetworkPolicies of pods that it has not heard of, and enforce policies that are gone.
+    await Promise.all([catchUpInformers(this.#informers), books.start(), this.#journal.resume()]);
     await client.catchUp();
     const { height } = client.head();
     const [nodes, beats] = await Promise.all([client.listState<NodeRecord>(stateKeys.node('')), client.listState<{ name: string; time: number }>(stateKeys.beat(''))]);

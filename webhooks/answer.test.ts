@@ -2,6 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { LABELS } from '../api/labels.js';
 import { ChainError } from '../chain/client/chainError.js';
+import { KubeError } from '../kube/kubeError.js';
 import { answerMutating, answerValidating } from './answer.js';
 import { PersonalNames } from './personal/personalNames.js';
 import { policySet, sovereigntySpec, testContext, testPod, testRequest } from './testing/samples.js';
@@ -119,6 +120,7 @@ describe('answerValidating', () => {
       /facts.user/,
     ],
     ['the client is not started', new ChainError('NotStarted', 'no block yet'), 'NotStarted', 503, /has just started and has not read the policies in force yet; try again in a moment/],
+    ['the API server cannot be asked', new KubeError('Unreachable', 0, 'connect ECONNREFUSED'), 'ApiServerUnavailable', 503, /could not ask the API server; try again/],
     ['something unforeseen happens', new TypeError('secret detail'), 'InternalError', 500, /error [0-9a-f-]{36}/],
     ['something that is no error is thrown', 'oops', 'InternalError', 500, /error/],
   ])('refuses when %s', async (_name, thrown, code, status, message) => {

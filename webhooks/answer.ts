@@ -3,6 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ChainError } from '../chain/client/chainError.js';
 import type { ChainClient } from '../chain/client/types.js';
+import { isDeclined, KubeError } from '../kube/kubeError.js';
 import { evaluate } from '../policy/evaluate.js';
 import type { AdmissionFacts, Verdict } from '../policy/types.js';
 import { allowQuietly, type AdmissionAnswer, type AdmissionRequest } from './admission/review.js';
@@ -132,6 +133,8 @@ function failure(error: unknown): Answered {
     return { answer: refusing(503, `refused, because ${why}`), decision: 'failed', code: refusal?.code ?? error.code, detail: error.message };
   }
   if (error instanceof NameNotKept) return { answer: refusing(503, `refused, because ${error.message}`), decision: 'failed', code: 'NameNotKept', detail: String(error.cause) };
+  if (error instanceof KubeError && !isDeclined(error))
+    return { answer: refusing(503, 'refused, because this webhook could not ask the API server; try again in a moment'), decision: 'failed', code: 'ApiServerUnavailable', detail: error.message };
   const errorId = randomUUID();
   const detail = error instanceof Error ? (error.stack ?? error.message) : String(error);
   return {
