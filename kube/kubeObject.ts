@@ -20,14 +20,19 @@ export interface PodCondition {
   message?: string;
   lastTransitionTime?: string;
 }
-interface ContainerStatus {
+/** What the kubelet has set aside, and what is in effect: while a pod is being resized, neither is what its spec says. */
+export interface Allocation {
+  allocatedResources?: Record<string, string>;
+  resources?: { requests?: Record<string, string> };
+}
+interface ContainerStatus extends Allocation {
   name: string;
   state?: { waiting?: { reason?: string; message?: string } };
 }
 export interface Pod extends KubeObject {
   metadata: ObjectMeta & { namespace: string; uid: string };
   spec: { nodeName?: string; schedulerName?: string; schedulingGates?: unknown[]; [field: string]: unknown };
-  status?: { phase?: string; reason?: string; message?: string; nominatedNodeName?: string; podIPs?: { ip: string }[]; conditions?: PodCondition[]; initContainerStatuses?: ContainerStatus[]; containerStatuses?: ContainerStatus[] };
+  status?: Allocation & { phase?: string; reason?: string; message?: string; nominatedNodeName?: string; podIPs?: { ip: string }[]; conditions?: PodCondition[]; initContainerStatuses?: ContainerStatus[]; containerStatuses?: ContainerStatus[] };
 }
 export const isReady = ({ status }: Pod): boolean => status?.conditions?.some(({ type, status: is }) => type === 'Ready' && is === 'True') ?? false;
 

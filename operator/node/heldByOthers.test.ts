@@ -26,3 +26,11 @@ it('counts what it can read of a pod, whatever else that asks for', () => {
   one.spec.containers[0]!.resources.limits = { memory: '2Pi' };
   expect(heldByOthers([one as unknown as Pod], ['nvidia.com/gpu'])).toMatchObject({ cpuMillis: 2_000, extended: { 'nvidia.com/gpu': 1 }, hostPorts: [443] });
 });
+
+it.each<[string, object, number]>([
+  ['what is set aside for it', { containerStatuses: [{ name: 'c', allocatedResources: { cpu: '10m', memory: '2Ki' } }] }, 2_048],
+  ['what is still in effect', { containerStatuses: [{ name: 'c', allocatedResources: { cpu: '1', memory: '1Ki' }, resources: { requests: { memory: '3Ki' } } }] }, 3_072],
+  ['what is set aside for it as a whole', { allocatedResources: { memory: '4Ki' } }, 4_096],
+])('counts of a pod that is being resized %s, where that is more than it asks for', (_name, status, memoryBytes) => {
+  expect(heldByOthers([{ ...pod('1'), status }], [])).toMatchObject({ cpuMillis: 1_000, memoryBytes });
+});

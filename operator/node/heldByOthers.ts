@@ -2,9 +2,9 @@
 import { SCHEDULER_NAME } from '../../api/labels.js';
 import type { Held } from '../../chain/types.js';
 import { effectiveRequest } from '../../policy/pod/effectiveRequests.js';
-import type { PodSpecLike } from '../../policy/pod/podLike.js';
+import type { ContainerLike, PodSpecLike } from '../../policy/pod/podLike.js';
 import { QuantityError } from '../../policy/pod/quantity.js';
-import type { Pod } from '../../kube/kubeObject.js';
+import type { Allocation, Pod } from '../../kube/kubeObject.js';
 import { isOver } from '../scheduler/decide.js';
 
 /** The ledger takes no more. */
@@ -32,11 +32,27 @@ function readable(read: () => number): number {
 const hostPortsOf = ({ containers = [], initContainers = [] }: PodSpecLike): number[] =>
   [...containers, ...initContainers.filter(({ restartPolicy }) => restartPolicy === 'Always')].flatMap(({ ports = [] }) => ports.flatMap(({ hostPort }) => hostPort || []));
 
+const ALLOCATIONS = [({ allocatedResources }: Allocation) => allocatedResources, ({ resources }: Allocation) => resources?.requests];
+
+/** Its spec as it is wanted, set aside and in effect; it holds the most of these until a resize is over. */
+function specsOf({ metadata, spec, status }: Pod): PodSpecLike[] {
+  const wanted = spec as PodSpecLike;
+  if (!status || metadata.generation === 1) return [wanted];
+  const statuses = new Map([...(status.initContainerStatuses ?? []), ...(status.containerStatuses ?? [])].map((one) => [one.name, one]));
+  const others = ALLOCATIONS.flatMap((of): PodSpecLike[] => {
+    const having = (container: ContainerLike) => ({ ...container, resources: { requests: of(statuses.get(container.name) ?? {}) ?? {} } });
+    const { containers = [], initContainers = [], overhead = {} } = wanted;
+    return [{ containers: containers.map(having), initContainers: initContainers.map(having), overhead }, { resources: { requests: of(status) ?? {} } }];
+  });
+  return [wanted, ...others];
+}
+
 /** `pods`: those alone that isOthers() names. `devices`: names of the extended resources that are asked for. */
 export function heldByOthers(pods: readonly Pod[], devices: readonly string[]): Held {
-  const specs = pods.map(({ spec }) => spec as PodSpecLike);
-  const all = (resource: string, scale: 0 | 3) => specs.reduce((sum, spec) => Math.min(MOST, sum + readable(() => effectiveRequest(spec, resource, scale))), 0);
-  const ports = [...new Set(specs.flatMap(hostPortsOf))].toSorted((a, b) => a - b).slice(0, MOST_PORTS);
+  const specs = pods.map(specsOf);
+  const all = (resource: string, scale: 0 | 3) =>
+    specs.reduce((sum, ofPod) => Math.min(MOST, sum + Math.max(...ofPod.map((spec) => readable(() => effectiveRequest(spec, resource, scale))))), 0);
+  const ports = [...new Set(pods.flatMap(({ spec }) => hostPortsOf(spec as PodSpecLike)))].toSorted((a, b) => a - b).slice(0, MOST_PORTS);
   return {
     cpuMillis: all('cpu', 3),
     memoryBytes: all('memory', 0),

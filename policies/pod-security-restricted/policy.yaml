@@ -24,7 +24,7 @@ spec:
         text: Privilege escalation (such as via set-user-ID or set-group-ID file mode) should not be allowed.
         regulation: KUBERNETES-PSS
         article: 'Restricted: Privilege Escalation'
-        cure: 'set securityContext.allowPrivilegeEscalation: false'
+        cure: 'set securityContext.allowPrivilegeEscalation: false; for Windows, set nodeSelector kubernetes.io/os: windows instead'
     - name: running-as-non-root
       requirement:
         expression: 'pod.containers.all(c, c.runAsNonRoot)'
@@ -48,7 +48,7 @@ spec:
         text: The seccomp profile must be explicitly set to one of the allowed values.
         regulation: KUBERNETES-PSS
         article: 'Restricted: Seccomp'
-        cure: 'set securityContext.seccompProfile.type: RuntimeDefault'
+        cure: 'set securityContext.seccompProfile.type: RuntimeDefault; for Windows, set nodeSelector kubernetes.io/os: windows instead'
     - name: capabilities
       requirement:
         expression: '("kubernetes.io/os" in pod.nodeSelector && pod.nodeSelector["kubernetes.io/os"] == "windows") || pod.containers.all(c, "ALL" in c.capabilitiesDropped && c.capabilitiesAdded.all(a, a == "NET_BIND_SERVICE"))'
@@ -56,4 +56,4 @@ spec:
         text: 'Containers must drop ALL capabilities, and are only permitted to add back NET_BIND_SERVICE.'
         regulation: KUBERNETES-PSS
         article: 'Restricted: Capabilities'
-        cure: 'set securityContext.capabilities.drop: [ALL]'
+        cure: 'set securityContext.capabilities.drop: [ALL]; for Windows, set nodeSelector kubernetes.io/os: windows instead'

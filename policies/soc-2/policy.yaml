@@ -33,7 +33,7 @@ spec:
         text: The entity implements controls to prevent or detect and act upon the introduction of unauthorized or malicious software.
         regulation: SOC2
         article: CC6.8
-        cure: 'set securityContext.allowPrivilegeEscalation: false on every container'
+        cure: 'set securityContext.allowPrivilegeEscalation: false on every container; for Windows, set nodeSelector kubernetes.io/os: windows instead'
     - name: cc8-1-authorized-changes
       requirement:
         expression: 'pod.images.all(i, i.contains("@sha256:"))'

@@ -16,6 +16,8 @@ it.each<[string, PodSpecLike, string]>([
   ['writes where another file system is mounted below, as in /usr/local', mounted({ path: '/usr' }), 'hostPath /usr'],
   ['does so by a folder whose name comes to nothing', mounted({ path: '/usr/' }, true, { subPathExpr: '$(EMPTY)' }), 'hostPath /usr/'],
   ['has a file made that keeps a service from starting', mounted({ path: '/usr/local/lib/systemd/system/kubelet.service', type: 'FileOrCreate' }), 'of type FileOrCreate'],
+  ['has a folder made where the node looks for its services', mounted({ path: '/usr' }, true, { subPath: './lib/systemd/system/made.service' }), 'hostPath /usr'],
+  ['does so by a variable', mounted({ path: '/usr' }, true, { subPathExpr: '$(ANY)', recursiveReadOnly: 'Enabled' }), 'hostPath /usr'],
   ['sets its clock', container({ securityContext: { capabilities: { add: ['SYS_TIME'] } } }), 'capability SYS_TIME of container a'],
   ['changes the boot loader, which is mounted below', mounted({ path: '/boot' }), 'hostPath /boot'],
   ['mounts any disk of the node', { volumes: [{ name: 'd', fc: { wwids: ['x'] } }] }, 'fc volume d'],
@@ -34,6 +36,7 @@ it.each<[string, PodSpecLike]>([
   ['has the time of one', mounted({ path: '/usr/share/zoneinfo/America/Port-au-Prince', type: 'File' })],
   ['has the time of the node', mounted({ path: '/etc/localtime', type: 'File' })],
   ['looks at its programs', mounted({ path: '/usr/' }, true, { subPath: 'lib' })],
+  ['looks at the authorities that it trusts', mounted({ path: '/usr' }, true, { subPath: 'share/ca-certificates/' })],
   ['looks at all of them, and can write nowhere', mounted({ path: '/usr' }, true, { recursiveReadOnly: 'Enabled' })],
   ['serves on ports that no part of the node has', container({ ports: [{ containerPort: 8080, hostPort: 80 }, { containerPort: 9090 }, { containerPort: 50_000, hostPort: 50_000, protocol: 'UDP' }] })],
 ])('not one that %s', (_name, spec) => expect(hostAccessGuards({ spec })).toEqual([]));

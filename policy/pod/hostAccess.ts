@@ -37,7 +37,7 @@ const isLookedAt = (path: string) => !path.includes('..') && (LOOKED_AT.includes
 interface Container {
   name?: string;
   securityContext?: { privileged?: boolean; capabilities?: { add?: string[] }; windowsOptions?: { hostProcess?: boolean } };
-  volumeMounts?: { name: string; readOnly?: boolean; subPath?: string; recursiveReadOnly?: string }[];
+  volumeMounts?: { name: string; readOnly?: boolean; subPath?: string; subPathExpr?: string; recursiveReadOnly?: string }[];
   ports?: { hostPort?: number; protocol?: string }[];
 }
 interface HostPath {
@@ -62,13 +62,17 @@ function ofContainer({ name = '', securityContext = {}, ports = [] }: Container)
 /** What is not there, the kubelet makes: an empty unit file is enough to keep a service of the node from starting. */
 const isMade = ({ type }: HostPath) => type?.endsWith('OrCreate') === true;
 
+/** So it makes a subPath, also of a volume that is read-only: none may be where the node looks for its programs, libraries and services. */
+const isDeep = (subPath: string) => !/^\/(?:[^/]*|(?:share|src|include)\/.*)$/.test(normal(subPath));
+
 function ofVolumes(spec: Spec): string[] {
   const mounts = containersOf(spec).flatMap(({ volumeMounts = [] }) => volumeMounts);
   const written = new Set(mounts.filter(({ readOnly }) => readOnly !== true).map(({ name }) => name));
   // subPathExpr may come to nothing.
   const withAllBelow = new Set(mounts.filter(({ subPath, recursiveReadOnly }) => !subPath && recursiveReadOnly !== 'Enabled').map(({ name }) => name));
+  const withDeepPath = new Set(mounts.filter(({ subPath = '', subPathExpr }) => Boolean(subPathExpr) || isDeep(subPath)).map(({ name }) => name));
   const reaches = (name: string, hostPath: HostPath, path = hostPath.path ?? '') =>
-    written.has(name) || isMade(hostPath) || !isLookedAt(path) || (normal(path) === BY_FOLDER && withAllBelow.has(name));
+    written.has(name) || isMade(hostPath) || !isLookedAt(path) || (normal(path) === BY_FOLDER && (withAllBelow.has(name) || withDeepPath.has(name)));
   return (spec.volumes ?? []).flatMap(({ name = '', hostPath, ...others }) => {
     const byRoot = BY_ROOT.find((type) => others[type]);
     if (byRoot) return [`${byRoot} volume ${name}`];
@@ -89,7 +93,7 @@ export function hostAccessGuards({ spec = {} }: PodLike): Violation[] {
     guard(
       'HostAccess',
       `it would reach into its node by ${ways.join(', ')}, and so into pods that were placed there under a verdict`,
-      `leave that out (of the host, ${LOOKED_AT.join(', ')} may be mounted readOnly, ${BY_FOLDER} by a subPath alone); or run it with the control plane in kube-system, or in a namespace that the chart's webhooks.hostNamespaces (--host-namespaces) names`,
+      `leave that out (of the host, ${LOOKED_AT.join(', ')} may be mounted readOnly, ${BY_FOLDER} by a subPath alone: one of its own folders, or any below share, src or include); or run it with the control plane in kube-system, or in a namespace that the chart's webhooks.hostNamespaces (--host-namespaces) names`,
     ),
   ];
 }

@@ -99,6 +99,7 @@ describe('guards', () => {
     ['pods of namespaces by label, which are not weighed', { spec: { schedulerName: 'enc-scheduler', affinity: { podAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [{ namespaceSelector: {} }] } } } }, ['UnsupportedConstraint']],
     ['more of other pods than can be weighed', { spec: { schedulerName: 'enc-scheduler', topologySpreadConstraints: Array.from({ length: 8 }, () => ({ labelSelector: { matchExpressions: [{ key: 'app', operator: 'In', values: Array.from({ length: 16 }, String) }] } })) } }, ['TooManyConstraints']],
     ['more of nodes than can be weighed', { spec: { schedulerName: 'enc-scheduler', affinity: { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: [{ matchExpressions: [{ key: 'disk', operator: 'NotIn', values: Array.from({ length: 1_024 }, String) }] }] } } } } }, ['TooManyConstraints']],
+    ['a device by its class', { spec: { schedulerName: 'enc-scheduler', containers: [{ name: 'c', resources: { limits: { 'deviceclass.resource.kubernetes.io/gpu': '1' } } }] } }, ['UnsupportedConstraint']],
     ['resource claims', { spec: { schedulerName: 'enc-scheduler', resourceClaims: [{}] } }, ['UnsupportedConstraint']],
     ['a group that kube-scheduler would place together', { spec: { schedulerName: 'enc-scheduler', schedulingGroup: { podGroupName: 'a' } } }, ['UnsupportedConstraint']],
     ['the same on Kubernetes 1.35', { spec: { schedulerName: 'enc-scheduler', workloadRef: { name: 'w', podGroup: 'a' } } }, ['UnsupportedConstraint']],

@@ -26,7 +26,7 @@ export function creationGuards({ metadata, spec = {} }: PodLike): Violation[] {
   const source = metadata?.annotations?.[SOURCE_ANNOTATION];
   if (metadata?.annotations?.[MIRROR_ANNOTATION] !== undefined || (source !== undefined && source !== 'api')) guards.push(guard('MirrorPod', 'it is a static pod\'s mirror, which a kubelet runs without asking', 'create the pod through the API'));
   const unsupported = unweighedConstraints({ metadata, spec });
-  if (unsupported.length > 0) guards.push(guard('UnsupportedConstraint', `certified placement does not weigh ${unsupported.join(', ')}`, 'state it as a preference (preferredDuringScheduling…), or leave it out'));
+  if (unsupported.length > 0) guards.push(guard('UnsupportedConstraint', `certified placement does not weigh ${unsupported.join(', ')}`, 'leave it out; name other pods\' namespaces in "namespaces", and ask for devices as a device plugin offers them'));
   return [...guards, ...regionGuards(spec), ...hostAccessGuards({ spec })];
 }
 
