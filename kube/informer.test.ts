@@ -294,6 +294,14 @@ describe('catching up', () => {
     expect(informer.failingMs).toBe(0);
   });
 
+  it('counts watches that begin and then fail as one failure', async () => {
+    const { informer } = makeInformer([{ items: [], version: '10' }], Array.from({ length: 1_000 }, () => ({ end: busy })));
+    await informer.start();
+    await expect.poll(() => informer.failingMs).toBeGreaterThan(0);
+    expect(await informer.catchUp(500)).toBe(false);
+    expect(informer.failingMs).toBeGreaterThanOrEqual(500);
+  });
+
   it('does not wait for a kind that is not defined', async () => {
     const { informer } = makeInformer(Array.from({ length: 1_000 }, () => ({ fault: new KubeError('NotFound', 404, 'no such resource') })), []);
     await informer.start();

@@ -72,7 +72,7 @@ export class Informer<T extends KubeObject> {
   readonly #counts = { watches: 0, lines: 0 };
   /** Attempts in a row that ended soon. */
   #short = 0;
-  /** Ends the watch that is open, or the pause before the next. */
+  /** Ends the watch, or the pause before the next. */
   #interrupt: () => void = () => undefined;
 
   constructor(
@@ -92,7 +92,7 @@ export class Informer<T extends KubeObject> {
   }
   /** For how long it has been trying in vain to follow, ms; 0 when it is not. */
   get failingMs(): number {
-    return this.#failingSince === undefined ? 0 : performance.now() - this.#failingSince;
+    return this.#following || this.#failingSince === undefined ? 0 : performance.now() - this.#failingSince;
   }
   get(key: string): T | undefined {
     return this.#objects.get(key);
@@ -160,6 +160,7 @@ export class Informer<T extends KubeObject> {
     try {
       if (this.#resourceVersion === '' || (await this.#wentBack())) await this.#list();
       await this.#watch();
+      this.#failingSince = undefined;
       this.metrics.restarts.inc({ kind, cause: 'ended' });
       return false;
     } catch (error) {
@@ -239,19 +240,22 @@ export class Informer<T extends KubeObject> {
       this.#counts.lines += 1;
       this.#line(line as WatchLine<T>);
     };
+    let openedAt = Infinity;
     const onOpen = () => {
+      openedAt = performance.now();
       this.#following = true;
       this.#isUndefined = false;
-      this.#failingSince = undefined;
       this.#counts.watches += 1;
-      this.#interrupt = () => quiet.abort();
     };
+    const interrupted = new AbortController();
+    this.#interrupt = () => interrupted.abort();
     try {
-      await this.api.watch(this.resource.collection, query, onLine, AbortSignal.any([this.#abort.signal, quiet.signal]), onOpen);
+      await this.api.watch(this.resource.collection, query, onLine, AbortSignal.any([this.#abort.signal, quiet.signal, interrupted.signal]), onOpen);
     } catch (error) {
       // There may have been nothing to tell.
-      if (!quiet.signal.aborted || !this.#following) throw error;
+      if (!interrupted.signal.aborted && !(quiet.signal.aborted && this.#following)) throw error;
     } finally {
+      if (performance.now() - openedAt >= LASTING_MS) this.#failingSince = undefined;
       this.#following = false;
       clearTimeout(timer);
     }

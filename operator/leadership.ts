@@ -101,8 +101,8 @@ export class Leadership {
       return over;
     });
     // Another may reach the validators, or hear from the API server.
-    const lost = starting.then(() => Promise.race([chainLost(client, () => operator.isUnanswered, turn.signal), informersLost(this.#informers, turn.signal)]));
-    await Promise.race([over, leading, lost]).catch((error: unknown) => this.#cannot(error));
+    const lost = [starting.then(() => chainLost(client, () => operator.isUnanswered, turn.signal)), informersLost(this.#informers, turn.signal)];
+    await Promise.race([over, leading, ...lost]).catch((error: unknown) => this.#cannot(error));
     turn.abort();
     await Promise.race([operator.stop(), sleep(this.graceMs)]);
     // What has not ended waits for the API server, or for a block: it changes nothing in the cluster any more.
@@ -113,7 +113,9 @@ export class Leadership {
     this.#operator = undefined;
     await this.election.release();
     // Another may do better.
-    if (this.#fault !== undefined) await sleep(this.election.seenWithinMs);
+    if (this.#fault === undefined) return;
+    do await sleep(this.election.seenWithinMs);
+    while (behind(this.#informers) !== undefined && !this.#stopped.signal.aborted);
   }
 
   #cannot(error: unknown): void {

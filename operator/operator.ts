@@ -36,6 +36,7 @@ import type { Logger } from './runtime/logger.js';
 import type { OperatorMetrics } from './runtime/metrics.js';
 import { isOver } from './scheduler/decide.js';
 import { confirmedGone, gonePods, GRACE_MS, orphans } from './scheduler/sweep.js';
+import { untilHeardOf } from './scheduler/untilHeardOf.js';
 
 export interface OperatorOptions {
   api: KubeApi;
@@ -147,10 +148,12 @@ export class Operator {
 
   /** Resolves when the local copies are complete and the controllers run. */
   async start(): Promise<void> {
-    const { client, books } = this.options;
+    const { api, client, books } = this.options;
     // One that was cut off while it stood by would remove the NetworkPolicies of pods that it has not heard of, and enforce policies that are gone.
     await Promise.all([catchUpInformers(this.#informers), books.start(), this.#journal.resume()]);
     await client.catchUp();
+    const placed = [...books.admissions.all()].filter(({ object, cluster }) => books.decisions.known(object.uid) && this.#informers.encClusters.get(cluster ?? ''));
+    await untilHeardOf(api, placed, (uid) => this.#running.get(uid) !== undefined);
     const { height } = client.head();
     const [nodes, beats] = await Promise.all([client.listState<NodeRecord>(stateKeys.node('')), client.listState<{ name: string; time: number }>(stateKeys.beat(''))]);
     this.#lostNodes.begin(nodes.map(({ value }) => value), beats.map(({ value }) => value), height);

@@ -181,6 +181,8 @@ export class NetworkReconciler implements Reconciler {
   constructor(private readonly sources: NetworkSources) {}
 
   async reconcile(namespace: string): Promise<PassResult> {
+    // It is gone, and its NetworkPolicies go with it; or the watch lags, and it may well be enforced.
+    if (!this.sources.namespaceLabels(namespace) && this.#present(namespace).length > 0) return { quiet: 'the namespace is not known' };
     const set = this.sources.client.policySet();
     const wanted = await this.#wanted(namespace, set);
     const faults = new Map<string, unknown>();

@@ -17,6 +17,7 @@ it.each<[string, PodSpecLike, string]>([
   ['does so by a folder whose name comes to nothing', mounted({ path: '/usr/' }, true, { subPathExpr: '$(EMPTY)' }), 'hostPath /usr/'],
   ['has a file made that keeps a service from starting', mounted({ path: '/usr/local/lib/systemd/system/kubelet.service', type: 'FileOrCreate' }), 'of type FileOrCreate'],
   ['has a folder made where the node looks for its services', mounted({ path: '/usr' }, true, { subPath: './lib/systemd/system/made.service' }), 'hostPath /usr'],
+  ['does so where its next kernel will have a file', mounted({ path: '/lib/modules' }, true, { subPath: '7.0.0/modules.dep' }), 'hostPath /lib/modules'],
   ['does so by a variable', mounted({ path: '/usr' }, true, { subPathExpr: '$(ANY)', recursiveReadOnly: 'Enabled' }), 'hostPath /usr'],
   ['sets its clock', container({ securityContext: { capabilities: { add: ['SYS_TIME'] } } }), 'capability SYS_TIME of container a'],
   ['changes the boot loader, which is mounted below', mounted({ path: '/boot' }), 'hostPath /boot'],

@@ -11,6 +11,7 @@ const TIME_ZONES = '/usr/share/zoneinfo';
 const LOOKED_AT = ['/etc/localtime', '/etc/timezone', '/lib/modules', '/usr', TIME_ZONES];
 /** Of it one folder at a time: SUSE has a file system of its own at /usr/local, where k3s and RKE2 have their programs. */
 const BY_FOLDER = '/usr';
+const OF_PROGRAMS = ['/lib/modules', BY_FOLDER];
 /** Of a node's own rights: load code into its kernel, read its memory, open its files by number or set its clock, by which a validator may be too far off to take any verdict. */
 const ROOT_OF_NODE = new Set(['ALL', 'BPF', 'DAC_READ_SEARCH', 'PERFMON', 'SYS_ADMIN', 'SYS_BOOT', 'SYS_MODULE', 'SYS_RAWIO', 'SYS_TIME']);
 /**
@@ -72,7 +73,7 @@ function ofVolumes(spec: Spec): string[] {
   const withAllBelow = new Set(mounts.filter(({ subPath, recursiveReadOnly }) => !subPath && recursiveReadOnly !== 'Enabled').map(({ name }) => name));
   const withDeepPath = new Set(mounts.filter(({ subPath = '', subPathExpr }) => Boolean(subPathExpr) || isDeep(subPath)).map(({ name }) => name));
   const reaches = (name: string, hostPath: HostPath, path = hostPath.path ?? '') =>
-    written.has(name) || isMade(hostPath) || !isLookedAt(path) || (normal(path) === BY_FOLDER && (withAllBelow.has(name) || withDeepPath.has(name)));
+    written.has(name) || isMade(hostPath) || !isLookedAt(path) || (normal(path) === BY_FOLDER && withAllBelow.has(name)) || (OF_PROGRAMS.includes(normal(path)) && withDeepPath.has(name));
   return (spec.volumes ?? []).flatMap(({ name = '', hostPath, ...others }) => {
     const byRoot = BY_ROOT.find((type) => others[type]);
     if (byRoot) return [`${byRoot} volume ${name}`];
@@ -93,7 +94,7 @@ export function hostAccessGuards({ spec = {} }: PodLike): Violation[] {
     guard(
       'HostAccess',
       `it would reach into its node by ${ways.join(', ')}, and so into pods that were placed there under a verdict`,
-      `leave that out (of the host, ${LOOKED_AT.join(', ')} may be mounted readOnly, ${BY_FOLDER} by a subPath alone: one of its own folders, or any below share, src or include); or run it with the control plane in kube-system, or in a namespace that the chart's webhooks.hostNamespaces (--host-namespaces) names`,
+      `leave that out (of the host, ${LOOKED_AT.join(', ')} may be mounted readOnly, ${BY_FOLDER} by a subPath alone; a subPath there and in /lib/modules is one folder deep, or below share, src or include); or run it with the control plane in kube-system, or in a namespace that the chart's webhooks.hostNamespaces (--host-namespaces) names`,
     ),
   ];
 }
