@@ -77,9 +77,9 @@ const notFollowed = (informers: Informers['all']): string | undefined =>
 export const behind = ({ all }: Pick<Informers, 'all'>): string | undefined => notFollowed(all.filter(({ failingMs }) => failingMs > BEHIND_MS));
 
 /** Resolves when every local copy is complete, and has what it may have missed; rejects if that takes long. */
-export async function catchUpInformers({ all }: Pick<Informers, 'all'>, withinMs = BEHIND_MS): Promise<void> {
+export async function catchUpInformers({ all }: Pick<Informers, 'all'>): Promise<void> {
   await Promise.all(all.map((informer) => informer.start()));
-  const caughtUp = await Promise.all(all.map((informer) => informer.catchUp(withinMs)));
+  const caughtUp = await Promise.all(all.map((informer) => informer.catchUp(BEHIND_MS)));
   const fault = notFollowed(all.filter((_, at) => !caughtUp[at]));
   if (fault !== undefined) throw new Error(fault);
 }

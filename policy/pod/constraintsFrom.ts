@@ -97,19 +97,20 @@ const GROUP_FIELDS = ['schedulingGroup', 'workloadRef'];
 
 /** Devices that are asked for so are given out by dynamic resource allocation: no node has them. */
 const DEVICE_CLASS = 'deviceclass.resource.kubernetes.io/';
-const deviceClassesOf = ({ containers = [], initContainers = [] }: PodSpecLike): string[] =>
-  [...new Set([...initContainers, ...containers].flatMap(({ resources }) => Object.keys({ ...resources?.limits, ...resources?.requests })))].filter((name) => name.startsWith(DEVICE_CLASS));
+const deviceClassOf = ({ containers = [], initContainers = [] }: PodSpecLike): string | undefined =>
+  [...initContainers, ...containers].flatMap(({ resources }) => Object.keys({ ...resources?.limits, ...resources?.requests })).find((name) => name.startsWith(DEVICE_CLASS));
 
 /** Hard constraints that certified placement does not weigh: ignoring them in silence would be worse than refusing. */
 export function unweighedConstraints({ metadata, spec = {} }: PodLike): string[] {
   const { resourceClaims = [] } = spec;
+  const device = deviceClassOf(spec);
   const bySelector = (['podAffinity', 'podAntiAffinity'] as const).filter((kind) =>
     required(spec, kind).some(({ namespaceSelector }) => (namespaceSelector ?? null) !== null));
   const group = metadata?.labels?.[LABELS.podGroup] !== undefined && groupOf({ metadata }) === undefined;
   return [
     ...bySelector.map((kind) => `a namespaceSelector in spec.affinity.${kind}`),
     ...(resourceClaims.length > 0 ? ['spec.resourceClaims'] : []),
-    ...deviceClassesOf(spec).slice(0, 1).map((name) => `the resource ${name}`),
+    ...(device === undefined ? [] : [`the resource ${device}`]),
     ...GROUP_FIELDS.filter((field) => spec[field] !== undefined).map((field) => `spec.${field}`),
     ...(group ? [`label ${LABELS.podGroup} without a whole number from 1 in annotation ${ANNOTATIONS.podGroupSize}`] : []),
   ];
