@@ -5,7 +5,7 @@ import { RESOURCES, type KubeList, type KubeObject } from '../kube/kubeObject.js
 import type { Logger } from './logger.js';
 
 export interface Namespaces {
-  /** `now`: asked for live in any case. */
+  /** `now`: asked for live in any case, for a watch can lag. Throws KubeError when the API server is asked and does not tell. */
   labels(name: string, now?: boolean): Promise<Record<string, string>>;
   /** All of them, asked for live. */
   all(): Promise<{ name: string; labels: Record<string, string> }[]>;
@@ -19,15 +19,8 @@ export function watchNamespaces(api: KubeApi, logger: Logger, metrics: InformerM
   const informer = new Informer<KubeObject>(api, Namespace, logger, metrics);
   return {
     async labels(name, now = false) {
-      // While the watch is alive, its word is better than none.
-      const known = informer.following ? informer.get(name) : undefined;
-      if (known && !now) return known.metadata.labels ?? {};
-      try {
-        return (await api.get<KubeObject>(Namespace.path(name))).metadata.labels ?? {};
-      } catch (error) {
-        if (known) return known.metadata.labels ?? {};
-        throw error;
-      }
+      const known = informer.following && !now ? informer.get(name) : undefined;
+      return (known ?? (await api.get<KubeObject>(Namespace.path(name)))).metadata.labels ?? {};
     },
     async all() {
       const { items } = await api.get<KubeList<KubeObject>>(Namespace.collection);
