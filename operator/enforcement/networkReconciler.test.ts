@@ -43,6 +43,7 @@ function start(set = aPolicySet(), admitted: Record<string, AdmissionFacts> = {}
   };
   const gated = { passes: [] as string[], woken: [] as string[] };
   const inForce = { set };
+  const namespaces = new Map([['payments', { 'enc.metanode.io/enforced': 'true' }]]);
   /** As AdmissionBook: what was read from the ledger is known from then on. */
   const read = new Set<string>();
   const reconciler = new NetworkReconciler({
@@ -55,13 +56,13 @@ function start(set = aPolicySet(), admitted: Record<string, AdmissionFacts> = {}
     admissions: { known: (uid: string) => (remembered || read.has(uid) ? admitted[uid] : undefined), of: async (uid: string) => (read.add(uid), admitted[uid]) },
     encClusters: { get: () => undefined },
     networkPolicies: { get: (key: string) => watched.policies.get(key), byIndex: (namespace: string) => [...watched.policies.values()].filter(({ metadata }) => metadata.namespace === namespace) },
-    namespaceLabels: () => ({ 'enc.metanode.io/enforced': 'true' }),
+    namespaceLabels: (name: string) => namespaces.get(name),
     now: () => Date.now(),
     notices,
     tell: (to: string) => told.push(to),
   } as unknown as NetworkSources);
   const label = (cut: boolean) => running.put({ metadata: { uid: 'p', name: 'p', namespace: 'payments', labels: cut ? { [RUNTIME_LABELS.cut]: 'true' } : {} }, spec: {} } as unknown as Pod);
-  return { api, reconciler, running, gated, inForce, label, policies, watched, notices, told, cuts: () => [...policies.keys()].filter((key) => key === `payments/${CUT_POLICY}`) };
+  return { api, reconciler, running, gated, inForce, namespaces, label, policies, watched, notices, told, cuts: () => [...policies.keys()].filter((key) => key === `payments/${CUT_POLICY}`) };
 }
 
 const runs = (uid: string) => ({ metadata: { uid, name: uid, namespace: 'payments' }, spec: { nodeName: 'eu-1' } }) as unknown as Pod;
@@ -92,6 +93,18 @@ it('is made again for the next pod, though the watch has not told yet that it wa
   expect(cuts()).toEqual([]);
   await reconciler.cutOff('payments');
   expect(cuts()).toHaveLength(1);
+});
+
+it('stays while the watch knows nothing of its namespace, and goes once that is known not to be enforced', async () => {
+  const { reconciler, namespaces, label, cuts } = start();
+  label(true);
+  await reconciler.reconcile('payments');
+  namespaces.clear();
+  await reconciler.reconcile('payments');
+  expect(cuts()).toHaveLength(1);
+  namespaces.set('payments', { 'enc.metanode.io/enforced': 'false' });
+  await reconciler.reconcile('payments');
+  expect(cuts()).toEqual([]);
 });
 
 it('comes back with a receipt when somebody deletes it', async () => {
