@@ -53,7 +53,7 @@ export interface ServicePort {
 }
 export interface Service extends KubeObject {
   metadata: ObjectMeta & { namespace: string; uid: string };
-  spec: { selector?: Record<string, string>; ports?: ServicePort[]; clusterIP?: string; ipFamilies?: string[] };
+  spec: { selector?: Record<string, string>; ports?: ServicePort[]; clusterIP?: string; ipFamilies?: string[]; internalTrafficPolicy?: string; externalTrafficPolicy?: string };
 }
 export interface Deployment extends KubeObject {
   metadata: ObjectMeta & { namespace: string };

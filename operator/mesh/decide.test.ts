@@ -33,6 +33,12 @@ describe('calls go to', () => {
     expect(served({ pods: [{ ...leaving, status: {} }, pod(3)], decided: healthy(), present: both })).toEqual([]);
   });
 
+  it.each(['internalTrafficPolicy', 'externalTrafficPolicy'])('with %s Local, those on their way out while no other on their node is measured', (policy) => {
+    const beside = (nodeName: string) =>
+      served({ service: service('app=api', undefined, { [policy]: 'Local' }), pods: [pod(1, { deletionTimestamp: 'now' }), pod(3, { nodeName })], decided: healthy(url(3)), present: both });
+    expect([beside('eu-1'), beside('eu-2')]).toEqual([['10.0.0.3:8080'], ['10.0.0.3:8080', '10.0.0.1:8080']]);
+  });
+
   it.each(['127.0.0.1', '169.254.1.1', '0.0.0.0', '[::1]', '[fe80::1]', '[::ffff:10.0.0.2]'])('not to %s, for which Kubernetes would refuse the others too', (host) => {
     const given = { service: service('ledger'), decided: healthy(`tcp://${host}:9000`, 'tcp://192.0.2.1:9000', 'tcp://[2001:db8::1]:9000') };
     expect([decide(facts(given)).targets.map(({ address }) => address), codes(given)]).toEqual([['192.0.2.1', '2001:db8::1'], ['NoCalls']]);

@@ -93,7 +93,7 @@ function toPods({ service, pods, decided, present, isCommitted, now }: MeshFacts
     return kept;
   });
   // The last pods of a port go on while their successors are not measured yet, as in a rollout: clients call them where nobody else is ready.
-  const leaving = podEndpoints(service, labels, pods, isLeaving).endpoints.filter((endpoint) => had.has(placeOf(endpoint)) && !served.some(({ servicePort }) => servicePort === endpoint.servicePort));
+  const leaving = podEndpoints(service, labels, pods, isLeaving).endpoints.filter((endpoint) => had.has(placeOf(endpoint)) && !served.some((other) => standsIn(other, endpoint, service)));
   const idle = endpoints.filter((endpoint) => !served.includes(endpoint));
   const waits = idle.map(({ pod }) => MEASURED_WITHIN_MS - (now - readySince(pod, service)));
   const late = idle.filter((_, index) => waits[index]! <= 0);
@@ -103,6 +103,12 @@ function toPods({ service, pods, decided, present, isCommitted, now }: MeshFacts
     faults: [...faults, ...late.map((endpoint) => noCalls(endpoint, isCommitted))].slice(0, MOST_FAULTS),
     ...(soon.length > 0 ? { againMs: Math.min(...soon) } : {}),
   };
+}
+
+/** Under a traffic policy Local, kube-proxy calls only the pods of its own node. */
+function standsIn(one: PodEndpoint, other: PodEndpoint, { spec }: Service): boolean {
+  const isLocal = spec.internalTrafficPolicy === 'Local' || spec.externalTrafficPolicy === 'Local';
+  return one.servicePort === other.servicePort && (!isLocal || one.pod.spec.nodeName === other.pod.spec.nodeName);
 }
 
 /** Since when calls could go there; ms since the epoch. */

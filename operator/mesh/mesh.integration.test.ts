@@ -1,7 +1,7 @@
 // A Service that asks for it, before a real API server: the agent finds its pods, the ledger shares the calls, the operator leads them there.
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
-import { ENDPOINTS_ANNOTATION } from '../../api/labels.js';
+import { ENDPOINTS_ANNOTATION, FIELD_MANAGER, SLICE_LABELS } from '../../api/labels.js';
 import { ReadyChain } from '../../chain/ledger/testing/readyChain.js';
 import { nodeSecret } from '../../chain/ledger/testing/samplePayloads.js';
 import { startControlPlane, type ControlPlane } from '../../e2e/cluster/controlPlane.js';
@@ -131,6 +131,17 @@ describe('a Service that asks the chain to share its calls', () => {
     await admin.delete(RESOURCES.Service.path('api', 'shop'));
     await soon(async () => expect((await admin.get<{ items: unknown[] }>(within('shop', RESOURCES.EndpointSlice).collection)).items).toEqual([]));
     await soon(() => expect([...ledger.state.list('endpoint/')]).toEqual([]));
+  });
+
+  it('is told of the slices that Kubernetes left when it lost its selector, and of commands that remove these alone', async () => {
+    const slices = async () => (await admin.get<{ items: EndpointSlice[] }>(within('shop', RESOURCES.EndpointSlice).collection)).items.map(({ metadata }) => metadata.labels![SLICE_LABELS.managedBy]);
+    await admin.create(within('shop', RESOURCES.Service).collection, { metadata: { name: 'api' }, spec: { selector: { app: 'api' }, ports: [{ name: 'http', port: 80, targetPort: 'web' }] } });
+    await soon(async () => expect(await served()).toEqual({ 'http:8080': ['10.0.0.2'] }));
+    await change({ metadata: { annotations: { [ENDPOINTS_ANNOTATION]: 'app=api' } }, spec: { selector: null } });
+    const note = await soon(async () => (await events()).find(({ reason }) => reason === 'OthersSlices')!.note);
+    await soon(async () => expect(await slices()).toContain(FIELD_MANAGER));
+    for (const [, command] of note.matchAll(/kubectl ([^;]+)/g)) await must(kubectlFor(plane.kubeconfig, plane.binDir), command!.replaceAll("'", '').split(' '));
+    await soon(async () => expect(await slices()).toEqual([FIELD_MANAGER]));
   });
 
   it('never needed a right that its programs do not have', () => {

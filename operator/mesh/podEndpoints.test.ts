@@ -19,6 +19,10 @@ describe('pods that serve', () => {
     ['has no address yet', { ips: [] }, false],
   ])('one that %s', (_name, options, serves) => expect(urls(undefined, [pod(1, options)])).toEqual(serves ? ['http://10.0.0.1:8080'] : []));
 
+  it('at the first port of a name, which a sidecar may have too', () => {
+    const sidecar = { restartPolicy: 'Always', ports: [{ name: 'web', containerPort: 9090 }] };
+    expect(urls([{ port: 80, targetPort: 'web' }], [pod(1, { containers: [...named.containers, sidecar], initContainers: [sidecar] })])).toEqual(['tcp://10.0.0.1:8080']);
+  });
   it('are in the order of their names, each for every port', () => {
     const ports = [{ name: 'http', port: 80, targetPort: 8080 }, { name: 'db', port: 5432 }];
     expect(urls(ports, [pod(2), pod(1)])).toEqual(['http://10.0.0.1:8080', 'http://10.0.0.2:8080', 'tcp://10.0.0.1:5432', 'tcp://10.0.0.2:5432']);

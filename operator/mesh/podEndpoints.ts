@@ -38,14 +38,15 @@ function schemeOf({ appProtocol, name = '' }: ServicePort): string {
 /** A pod can have thousands, and each port of each Service asks for them. */
 const namedPortsOf = new WeakMap<Pod['spec'], Map<string, number>>();
 
-/** Named ports of its containers, those of sidecars too. */
+/** Named ports of its containers, those of sidecars too; of two with one name the first, as for Kubernetes (FindPort). */
 function namedPorts({ spec }: Pod): Map<string, number> {
   const known = namedPortsOf.get(spec);
   if (known) return known;
   const { containers = [], initContainers = [] } = spec as { containers?: Container[]; initContainers?: Container[] };
   const running = [...containers, ...initContainers.filter(({ restartPolicy }) => restartPolicy === 'Always')];
   const ports = running.flatMap((container) => container.ports ?? []).filter(({ name, protocol = 'TCP' }) => name !== undefined && protocol === 'TCP');
-  const named = new Map(ports.map(({ name, containerPort }) => [name!, containerPort]));
+  const named = new Map<string, number>();
+  for (const { name, containerPort } of ports) if (!named.has(name!)) named.set(name!, containerPort);
   namedPortsOf.set(spec, named);
   return named;
 }

@@ -10,7 +10,7 @@ import { createMetrics } from '../runtime/metrics.js';
 import { journalTelling } from '../testing/journalTelling.js';
 import { MemoryChain } from '../testing/memoryChain.js';
 import { pod, service } from '../testing/meshObjects.js';
-import type { EndpointSlice } from './endpointSlices.js';
+import { slicesOf, type EndpointSlice } from './endpointSlices.js';
 import { ServiceReconciler } from './serviceReconciler.js';
 
 function world() {
@@ -26,8 +26,9 @@ function world() {
     pods: [pod(1), pod(2)],
     decided: { serviceId: 'payments/api', height: 7, targets: [1, 2].map((host) => ({ url: `http://10.0.0.${host}:8080`, nodeId: 'eu-1', weight: 500 })) },
   };
+  const list = vi.fn(() => Promise.resolve({ items: [] as Partial<EndpointSlice>[] }));
   const reconciler = new ServiceReconciler({
-    api: { patch } as unknown as KubeApi,
+    api: { patch, get: list } as unknown as KubeApi,
     journal: journalTelling((report) => new ChainWriter(client, createMetrics()).send('reconcile.report', report)),
     events: { record: (_object, event) => Promise.resolve(void events.push(event)) },
     services: { get: () => now.service },
@@ -39,7 +40,7 @@ function world() {
     nodeAccounts: undefined,
   });
   const served = () => [...slices.values()].flatMap(({ endpoints }) => endpoints!.flatMap(({ addresses }) => addresses));
-  return { now, events, served, client, pass: () => reconciler.reconcile('payments/api') };
+  return { now, events, served, client, list, pass: () => reconciler.reconcile('payments/api') };
 }
 
 describe('a Service whose calls the chain shares', () => {
@@ -54,6 +55,17 @@ describe('a Service whose calls the chain shares', () => {
     now.decided = { ...now.decided, height: 9, targets: now.decided.targets.slice(1) };
     expect(await pass()).toHaveProperty('receiptId');
     expect(served()).toEqual(['10.0.0.2']);
+  });
+  it('is asked for the slices of others while they lead somewhere, and then only when it has changed', async () => {
+    const { now, events, list, pass } = world();
+    list.mockResolvedValueOnce({ items: slicesOf(now.service!, [{ address: '10.0.0.9', port: 80, servicePort: { port: 80 }, nodeName: 'eu-1' }]) });
+    expect(await pass()).toHaveProperty('againMs');
+    for (let times = 0; times < 3; times++) expect(await pass()).not.toHaveProperty('againMs');
+    expect(list).toHaveBeenCalledTimes(2);
+    now.service!.metadata.resourceVersion = '8';
+    await pass();
+    expect(list).toHaveBeenCalledTimes(3);
+    expect(events.filter(({ type }) => type === 'Warning').map(({ reason }) => reason)).toEqual(['OthersSlices']);
   });
   it('is told once of what is wrong, and again when it comes back', async () => {
     const { now, events, pass } = world();

@@ -15,6 +15,7 @@ import { serverSideApply } from '../../kube/serverSideApply.js';
 import { askedOf, type Fault } from './askedOf.js';
 import { decide, type MeshDecision } from './decide.js';
 import { changedSlices, slicesOf, type EndpointSlice } from './endpointSlices.js';
+import { OthersSlices } from './othersSlices.js';
 
 export interface ServiceSources {
   api: KubeApi;
@@ -44,8 +45,11 @@ export class ServiceReconciler implements Reconciler {
   readonly name = 'Service';
   /** What was last told of a Service, by its uid: the same is not told at every pass. */
   readonly #told = boundedCache<string>(10_000, { ttl: TOLD_MS });
+  readonly #others: OthersSlices;
 
-  constructor(private readonly sources: ServiceSources) {}
+  constructor(private readonly sources: ServiceSources) {
+    this.#others = new OthersSlices(sources.api);
+  }
 
   async reconcile(key: string): Promise<PassResult> {
     const { journal, services, endpointSlices, nodes, podsIn } = this.sources;
@@ -61,8 +65,9 @@ export class ServiceReconciler implements Reconciler {
     // No slice is emptied before those in its place are there.
     const { faults, receipt } = await journal.carryOut(changes.map((slice) => this.#deedOf(service, slice, present, reason)), 'until one fails');
     for (const fault of faults.values()) throw fault;
-    await this.#tell(service, decision.faults);
-    const againMs = decision.againMs ?? (decision.faults.length > 0 ? TELL_AGAIN_MS : undefined);
+    const wrong = [...decision.faults, ...(await this.#others.faultsOf(service))];
+    await this.#tell(service, wrong);
+    const againMs = decision.againMs ?? (wrong.length > 0 ? TELL_AGAIN_MS : undefined);
     const again = againMs === undefined ? {} : { againMs };
     if (!receipt) return { quiet: 'its calls go where the chain decided', ...again };
     const { transactionId } = await receipt;
