@@ -9,6 +9,13 @@ import { CUT_POLICY, type NetworkPolicy } from './networkPolicies.js';
 interface Rule {
   ports?: { port?: number | string; endPort?: number }[];
 }
+
+/** Those of a direction that policyTypes does not name have no effect. */
+function rulesOf({ spec }: NetworkPolicy, type: 'Ingress' | 'Egress'): Rule[] {
+  const { policyTypes = [type] } = spec as { policyTypes?: string[] };
+  return policyTypes.includes(type) ? ((spec[type.toLowerCase()] ?? []) as Rule[]) : [];
+}
+
 /** Nearly every namespace lets all its pods ask for names. */
 const onlyAsksForNames = ({ ports = [] }: Rule, names: readonly unknown[]) => ports.length > 0 && ports.every(({ port, endPort = port }) => names.includes(port) && endPort === port);
 
@@ -18,7 +25,8 @@ const onlyAsksForNames = ({ ports = [] }: Rule, names: readonly unknown[]) => po
  */
 export function openedBy({ metadata }: Pod, policies: readonly NetworkPolicy[], dns = USUAL_DNS): string | undefined {
   const labels = { ...metadata.labels, [RUNTIME_LABELS.cut]: 'true' };
-  const opens = ({ spec: { podSelector, ingress = [], egress = [] } }: NetworkPolicy) =>
-    selects(podSelector as LabelSelector, labels) && ((ingress as Rule[]).length > 0 || (egress as Rule[]).some((rule) => !onlyAsksForNames(rule, [...USUAL_DNS.ports, ...dns.ports])));
+  const opens = (policy: NetworkPolicy) =>
+    selects(policy.spec['podSelector'] as LabelSelector, labels) &&
+    (rulesOf(policy, 'Ingress').length > 0 || rulesOf(policy, 'Egress').some((rule) => !onlyAsksForNames(rule, [...USUAL_DNS.ports, ...dns.ports])));
   return policies.find((policy) => policy.metadata.name !== CUT_POLICY && opens(policy))?.metadata.name;
 }
