@@ -53,7 +53,7 @@ import { PodShow } from './scheduler/podShow.js';
 import { largestVolume } from './scheduler/storageCapacity.js';
 import { SchedulerReconciler } from './scheduler/schedulerReconciler.js';
 import { WaitingPods } from './scheduler/waitingPods.js';
-import { AppliedChildren } from './workload/gather.js';
+import { AppliedChildren, GoneJobs } from './workload/gather.js';
 import { workloadKind } from './workload/workloadKind.js';
 import type { ChainClient } from '../chain/client/types.js';
 import { pinCure } from '../policy/placement/pinCure.js';
@@ -136,7 +136,10 @@ export function createControllers(parts: Parts) {
   const receipts = new LatestReceipts();
   const proposals = resource(informers.proposals, instructedKind(proposalParts, { client, latest: receipts }), WORKERS.resource);
   const disputes = resource(informers.disputes, instructedKind(disputeParts, { client, latest: receipts }), WORKERS.resource);
-  const workloadSources = { client, ...informers, decisions, applied: new AppliedChildren(), now: parts.now };
+  const workloadSources = { client, ...informers, decisions, applied: new AppliedChildren(), goneJobs: new GoneJobs(), now: parts.now };
+  informers.jobs.onChange(({ type, object }) => {
+    if (type === 'deleted') workloadSources.goneJobs.remember(object);
+  });
   const workloads = resource(informers.workloads, workloadKind(workloadSources), WORKERS.workload);
   const shownAfterMs = (key: string | undefined) => Math.min(SHOWN_AFTER_MS.most, SHOWN_AFTER_MS.each * (informers.workloads.get(key ?? '')?.spec.replicas ?? 0));
   const isEnforced = (name: string) => enforcingCluster(client.policySet(), { name, labels: namespaceLabels(name) ?? {} }) !== null;

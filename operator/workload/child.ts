@@ -43,6 +43,19 @@ export function isJobOf({ metadata, spec }: Job, workload: Workload): boolean {
   return workload.spec.kind === 'Job' && isCurrent && spec['parallelism'] === workload.spec.replicas && spec['backoffLimit'] === BACKOFF_LIMIT;
 }
 
+export interface JobEnd {
+  to: 'Completed' | 'Failed';
+  reason: string;
+}
+
+/** Undefined while it goes on. */
+export function endOf({ status }: Pick<Job, 'status'>): JobEnd | undefined {
+  const holds = (type: string) => status?.conditions?.find((condition) => condition.type === type && condition.status === 'True');
+  if (holds('Complete')) return { to: 'Completed', reason: 'the Job is complete' };
+  const failed = holds('Failed');
+  return failed && { to: 'Failed', reason: `the Job failed: ${failed.reason ?? 'unknown'}` };
+}
+
 /** The Deployment of a former Workload of its name, as a restore from a backup leaves it. */
 export function isOrphanOf({ metadata, spec }: Deployment | Job, workload: Workload): boolean {
   const isFree = (metadata.ownerReferences ?? []).length === 0 && metadata.deletionTimestamp === undefined;

@@ -4,7 +4,7 @@ import { sample } from '../../api/testing/samples.js';
 import type { WorkloadState } from '../../chain/types.js';
 import type { Verdict } from '../../policy/types.js';
 import type { Pod } from '../../kube/kubeObject.js';
-import { wantedChild } from './child.js';
+import { endOf, wantedChild } from './child.js';
 import { plan } from './decide.js';
 import { AppliedChildren, registrationOf, type SeenWorkload } from './gather.js';
 import { failure, status } from './status.js';
@@ -48,6 +48,7 @@ function seen({
     child: child && { metadata: { name: 'sample-workload', namespace: 'default', uid: 'c', generation: 2 }, spec: {}, status: { conditions, observedGeneration: 2, replicas: 1, updatedReplicas: 1, ...rollout } },
     childIsOurs: child === 'ours' || child === 'drifted',
     childIsApplied: child === 'ours',
+    end: kind === 'Job' ? endOf({ status: { conditions } }) : undefined,
     pods,
     decisions: [],
     preview: preview && ({ decision: 'allow', light: 'Green', message: 'allowed', ...preview } as Verdict),
@@ -119,6 +120,7 @@ describe('plan', () => {
     ],
     ['a Job that has ended on the ledger', { kind: 'Job', child: 'ours', state: 'Completed', conditions: done }, []],
     ['one that has ended, and was tidied away', { kind: 'Job', state: 'Completed' }, []],
+    ['one that was tidied away before the ledger heard of its end', { kind: 'Job', state: 'Running', conditions: [{ type: 'Complete', status: 'True' }] }, ['workload.transition']],
     ['one that went before its end is made again', { kind: 'Job', state: 'Running' }, ['apply']],
     ['deleted with --cascade=orphan: its pods stay', { deleting: true, orphaning: true, child: 'ours' }, []],
     ['deleted: its pods go first', { deleting: true, child: 'ours' }, ['delete']],

@@ -18,19 +18,8 @@ const JUDGE_AGAIN_MS = 5 * 60_000;
 export const NOT_ENFORCED = "no EncCluster enforces its namespace: label the namespace as an EncCluster's enforcedNamespaceSelector asks";
 const ENDED: readonly WorkloadState[] = ['Completed', 'Failed', 'Slashed'];
 
-/** Where the child shows the workload to be, when that is an end; pods move it to Scheduled and Running on the ledger. */
-function ended({ object, child }: SeenWorkload): { to: 'Completed' | 'Failed'; reason: string } | undefined {
-  if (object.spec.kind !== 'Job') return undefined;
-  const conditions = child?.status?.conditions ?? [];
-  const holds = (type: string) => conditions.find((condition) => condition.type === type && condition.status === 'True');
-  if (holds('Complete')) return { to: 'Completed', reason: 'the Job is complete' };
-  const failed = holds('Failed');
-  return failed && { to: 'Failed', reason: `the Job failed: ${failed.reason ?? 'unknown'}` };
-}
-
-function transition(seen: SeenWorkload): { steps: Step[]; againMs?: number } {
-  const { object, record, pods } = seen;
-  const end = ended(seen);
+/** To its end; pods move it to Scheduled and Running on the ledger. */
+function transition({ object, record, pods, end }: SeenWorkload): { steps: Step[]; againMs?: number } {
   if (!end) return { steps: [], againMs: JUDGE_AGAIN_MS };
   if (!record || ENDED.includes(record.state)) return { steps: [] };
   const { namespace, name, uid = '' } = object.metadata;
@@ -70,7 +59,7 @@ function applying(seen: SeenWorkload): Step[] {
   const isOver = object.spec.kind === 'Job' && record?.uid === object.metadata.uid && ENDED.includes(record!.state);
   if (childIsApplied || isOver || (child && isJobOf(child as Job, object))) return [];
   if (isStillborn(seen)) return [{ do: 'delete', resource: childResource(object), object: child! }];
-  return ended(seen) ? [] : [{ do: 'apply', resource: childResource(object), object: wantedChild(object), live: child }];
+  return seen.end ? [] : [{ do: 'apply', resource: childResource(object), object: wantedChild(object), live: child }];
 }
 
 /** One that it has applied itself is not taken back: that was let go by a deletion which is not known here yet. */

@@ -4,9 +4,11 @@ import { LABELS } from '../../api/labels.js';
 import { sample } from '../../api/testing/samples.js';
 import type { ChainClient } from '../../chain/client/types.js';
 import { anAgreement, aPolicy, aPolicySet, aRule } from '../../policy/testing/builders.js';
+import type { Job } from '../../kube/kubeObject.js';
 import { DecisionBook } from '../ledger/decisionBook.js';
 import { silentLogger } from '../testing/silentLogger.js';
-import { AppliedChildren, gather, type WorkloadSources } from './gather.js';
+import { wantedChild } from './child.js';
+import { AppliedChildren, gather, GoneJobs, type WorkloadSources } from './gather.js';
 
 it.each([
   ['allow', 'before it ends', '2026-12-31T23:59:59Z'],
@@ -52,4 +54,17 @@ it('shows the receipts of placements again that its status has, as after a chang
   const sources = { client, namespaces: none, limitRanges: none, deployments: none, jobs: none, pods, decisions, applied: new AppliedChildren(), now: () => 0 } as unknown as WorkloadSources;
   expect((await gather(sources, object, () => undefined)).decisions).toEqual([shown]);
   expect(client.receiptsFor).not.toHaveBeenCalled();
+});
+
+it('knows how its Job ended when that is gone, and takes no end of a former Workload of its name', async () => {
+  const object = sample('Workload');
+  object.spec.kind = 'Job';
+  object.metadata.uid = 'u';
+  const goneJobs = new GoneJobs();
+  goneJobs.remember({ ...wantedChild(object), status: { conditions: [{ type: 'Complete', status: 'True' }] } } as Job);
+  const none = { get: () => undefined, byIndex: () => [] };
+  const client = { getState: async () => ({ value: undefined }), policySet: () => aPolicySet({}) };
+  const sources = { client, namespaces: none, limitRanges: none, jobs: none, pods: none, decisions: { of: () => [] }, goneJobs, now: () => 0 } as unknown as WorkloadSources;
+  const endWith = async (uid: string) => (await gather(sources, { ...object, metadata: { ...object.metadata, uid } }, () => undefined)).end?.to;
+  expect([await endWith('u'), await endWith('next')]).toEqual(['Completed', undefined]);
 });

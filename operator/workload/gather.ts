@@ -1,4 +1,5 @@
 // What is known about a Workload: its record on the ledger, its Deployment or Job, its pods and their certified decisions, and what policy says of it now.
+import { boundedCache } from '../../api/boundedCache.js';
 import type { Workload, WorkloadDecision } from '../../api/index.js';
 import type { ChainClient } from '../../chain/client/types.js';
 import { stateKeys, type WorkloadRecord, type WorkloadRegistration } from '../../chain/types.js';
@@ -9,7 +10,7 @@ import { ledgerGeneration } from '../ledger/ledgerGeneration.js';
 import type { Refused } from '../ledger/refusalMemory.js';
 import type { Informer } from '../../kube/informer.js';
 import { keyOf, type Deployment, type Job, type KubeObject, type Pod } from '../../kube/kubeObject.js';
-import { isOwnedBy } from './child.js';
+import { endOf, isOwnedBy, type JobEnd } from './child.js';
 import { dataOf, hashOfTemplate } from './podTemplate.js';
 import { previewVerdict } from './previewVerdict.js';
 
@@ -27,6 +28,8 @@ export interface SeenWorkload {
   childIsOurs: boolean;
   /** The child is as it was when it was last applied for this generation. */
   childIsApplied: boolean;
+  /** Of its Job, also if that is gone. */
+  end: JobEnd | undefined;
   pods: Pod[];
   /** Newest first. */
   decisions: WorkloadDecision[];
@@ -45,6 +48,7 @@ export interface WorkloadSources {
   pods: Informer<Pod>;
   decisions: DecisionBook;
   applied: AppliedChildren;
+  goneJobs: GoneJobs;
   /** What time it is for the validators, ms since the epoch. */
   now: () => number;
 }
@@ -66,6 +70,18 @@ export class AppliedChildren {
   }
 }
 
+/** How Jobs ended that were deleted, as by ttlSecondsAfterFinished, perhaps before the ledger was told: they would run again. */
+export class GoneJobs {
+  readonly #ends = boundedCache<JobEnd>(10_000);
+  remember(job: Job): void {
+    const [end, owner] = [endOf(job), job.metadata.ownerReferences?.find(({ controller }) => controller)];
+    if (end && owner) this.#ends.set(`${keyOf(job)} ${owner.uid}`, end);
+  }
+  endOf(workload: Workload): JobEnd | undefined {
+    return this.#ends.get(`${keyOf(workload)} ${workload.metadata.uid}`);
+  }
+}
+
 export function registrationOf(object: Workload): WorkloadRegistration {
   const { namespace, name, uid = '' } = object.metadata;
   const { clusterRef, kind, replicas, template } = object.spec;
@@ -83,7 +99,7 @@ export function registrationOf(object: Workload): WorkloadRegistration {
 }
 
 export async function gather(
-  { client, namespaces, limitRanges, deployments, jobs, pods, decisions, applied, now }: WorkloadSources,
+  { client, namespaces, limitRanges, deployments, jobs, pods, decisions, applied, goneJobs, now }: WorkloadSources,
   object: Workload,
   refused: (policyHeight: number) => Refused | undefined,
   minHeight?: number,
@@ -103,6 +119,7 @@ export async function gather(
     child,
     childIsOurs: child !== undefined && isOwnedBy(child, object),
     childIsApplied: child !== undefined && applied.has(object, child),
+    end: object.spec.kind === 'Job' ? (child ? endOf(child as Job) : goneJobs.endOf(object)) : undefined,
     pods: own,
     decisions: await decisions.of(own, object.status?.decisions ?? [], MAX_DECISIONS),
     preview: previewVerdict(set, object, namespaces.get(namespace)?.metadata.labels ?? {}, limitRanges.byIndex(namespace), now()),
