@@ -35,6 +35,23 @@ describe('HealthBook', () => {
     expect(book.of('b', 708_000)).toBe('gone');
   });
 
+  it.each([
+    [[100, 40, 40, 40]],
+    [[240, 240, 240, 240]],
+    [[40, 240, 240, 240]],
+  ])('waits for each lease by its duration, of which a kubelet renews every quarter: %j s', (durations) => {
+    const book = new HealthBook();
+    const stopsAt = 600_000;
+    const goneAt = durations.map(() => Infinity);
+    for (let now = 0; now < 2 * stopsAt; now += 4_000) {
+      book.leases(durations.map((seconds, node) => [`n${node}`, String(Math.floor((Math.min(now, node === 0 ? stopsAt : now) + 1_000 * node) / (250 * seconds))), seconds] as const), now);
+      for (const node of durations.keys()) if (book.of(`n${node}`, now) === 'gone') goneAt[node] = Math.min(now, goneAt[node]!);
+    }
+    expect(goneAt.slice(1)).toEqual([Infinity, Infinity, Infinity]);
+    expect(goneAt[0]).toBeGreaterThan(stopsAt);
+    expect(goneAt[0]).toBeLessThan(stopsAt + 500 * Math.max(...durations));
+  });
+
   it('goes by renewals of the lease, whatever their clock says', () => {
     const book = new HealthBook();
     const others = (at: number): [string, string][] => ['b', 'c'].map((name) => [name, `renewed at ${at}`]);

@@ -6,6 +6,8 @@ export type Health = 'alive' | 'gone' | 'unknown';
 const LEASE_STALE_MS = 15_000;
 /** No lease is believed for longer, however late others are: Kubernetes' own lease duration. */
 const LEASE_OVER_MS = 40_000;
+/** Of a lease that states a longer duration, whose kubelet renews it less often, both limits are longer alike; so many times at most. */
+const SLOWEST = 15;
 /** Where many renewals come late it is the API server that is slow: a node is gone when its own is so much later than those of three quarters. */
 const LATER_THAN_MOST = 1.7;
 /** A lease that is gone for so long went with its node, and says nothing of how late others are. */
@@ -19,9 +21,13 @@ interface Lease {
   /** When its renewal was seen. */
   at: number;
   renewTime: string;
+  /** How many times longer than usual it is. */
+  slowness: number;
   /** It was too late, and stays so whatever becomes of the others. */
   isOver?: true;
 }
+
+const ageOf = ({ at, slowness }: Lease, now: number): number => (now - at) / slowness;
 
 export class HealthBook {
   /** When the health address answered last. */
@@ -54,19 +60,25 @@ export class HealthBook {
     this.#wasAway = true;
   }
 
-  /** All leases there are, by name with their renewal times, as they were at `now`. By change, not by its clock: the node's may be another one. */
-  leases(renewals: Iterable<readonly [name: string, renewTime: string]>, now: number): void {
-    const there = new Map(renewals);
-    const renewed = [...there].filter(([name, renewTime]) => this.#leases.get(name)?.renewTime !== renewTime);
+  /** All leases there are, by name with their renewal times and durations, as they were at `now`. By change, not by its clock: the node's may be another one. */
+  leases(renewals: Iterable<readonly [name: string, renewTime: string, durationSeconds?: number]>, now: number): void {
+    const there = new Map([...renewals].map(([name, renewTime, seconds = 0]) => [name, { renewTime, slowness: Math.min(SLOWEST, Math.max(1, (1_000 * seconds) / LEASE_OVER_MS)) }]));
+    const renewed = [...there].filter(([name, { renewTime }]) => this.#leases.get(name)?.renewTime !== renewTime);
     // While none is renewed it is the cluster that cannot write them, as without etcd's quorum, and the pods of all nodes would be removed. Each has its time again then.
-    const wasStill = now - this.#renewed > LEASE_STALE_MS;
+    const wasStill = now - this.#renewed > LEASE_STALE_MS * this.#usualSlowness();
     if (renewed.length > 0) this.#renewed = now;
     if (this.#wasAway || (renewed.length > 0 && wasStill)) this.#beginAnew(now);
-    for (const [name, renewTime] of renewed) this.#leases.set(name, { at: now, renewTime });
+    for (const [name, lease] of renewed) this.#leases.set(name, { at: now, ...lease });
     for (const [name, { at }] of this.#leases) if (!there.has(name) && now - at > FORGOTTEN_MS) this.#leases.delete(name);
     const patienceMs = this.#patience(now);
     if (wasStill && renewed.length === 0) return;
-    for (const lease of this.#leases.values()) if (now - lease.at > patienceMs) lease.isOver = true;
+    for (const lease of this.#leases.values()) if (ageOf(lease, now) > patienceMs) lease.isOver = true;
+  }
+
+  /** The median of the leases that are not over. */
+  #usualSlowness(): number {
+    const all = [...this.#leases.values()].flatMap(({ isOver, slowness }) => (isOver ? [] : [slowness])).sort((a, b) => a - b);
+    return all[Math.floor(all.length / 2)] ?? 1;
   }
 
   #beginAnew(now: number): void {
@@ -76,7 +88,7 @@ export class HealthBook {
 
   /** How late a renewal may be, by how late those of others were lately. */
   #patience(now: number): number {
-    const ages = [...this.#leases.values()].map(({ at }) => now - at).sort((a, b) => a - b);
+    const ages = [...this.#leases.values()].map((lease) => ageOf(lease, now)).sort((a, b) => a - b);
     this.#lateness = [...this.#lateness.filter(({ at }) => now - at < LEASE_STALE_MS), { at: now, ms: ages[Math.floor((ages.length - 1) * 0.75)] ?? 0 }];
     const most = Math.max(...this.#lateness.map(({ ms }) => ms));
     return Math.min(LEASE_OVER_MS, Math.max(LEASE_STALE_MS, LATER_THAN_MOST * most));

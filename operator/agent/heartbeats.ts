@@ -15,7 +15,7 @@ const EVERY = { leases: 2, beat: 3 };
 /** What one transaction takes. */
 const MAX_NODES = 1_000;
 
-type Lease = KubeObject & { spec?: { renewTime?: string } };
+type Lease = KubeObject & { spec?: { renewTime?: string; leaseDurationSeconds?: number } };
 
 export interface HeartbeatSources {
   api: KubeApi;
@@ -93,7 +93,7 @@ export class Heartbeats {
       this.#book.unread();
       throw error;
     });
-    const renewals = items.filter(({ metadata }) => byLease.has(metadata.name)).map(({ metadata, spec }) => [metadata.name, spec?.renewTime ?? ''] as const);
+    const renewals = items.filter(({ metadata }) => byLease.has(metadata.name)).map(({ metadata, spec }) => [metadata.name, spec?.renewTime ?? '', spec?.leaseDurationSeconds] as const);
     this.#book.leases(renewals, asked);
   }
 
