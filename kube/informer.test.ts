@@ -102,6 +102,7 @@ describe('Informer', () => {
 
   it.each([
     ['the watch is refused with 410', { end: gone }],
+    ['the watch ends at once without a word', { end: 'ends' as const }],
     ['the watch reports 410', { lines: [['ERROR', { code: 410, message: 'too old' }]] as [string, object][] }],
   ])('lists again when %s, and tells what changed meanwhile', async (_name, watch) => {
     const { informer, changes } = makeInformer(
@@ -121,7 +122,7 @@ describe('Informer', () => {
         { items: [node('a', '90'), node('b', '95')], version: '100' },
         { items: [node('b', '40'), node('c', '50')], version: '60' },
       ],
-      [{ end: 'ends' }],
+      [{ end: new KubeError('WatchBroken', 0, 'cut') }],
       undefined,
       '60',
     );
@@ -210,6 +211,12 @@ describe('Informer', () => {
     await vi.waitFor(() => expect(changes).toEqual(['added a 1']));
   });
 
+  it('does not believe a page that says of one of Kubernetes’ own kinds that there is none', async () => {
+    const { informer } = makeInformer([{ fault: KubeError.fromAnswer('GET', 404, '404 page not found') }, { items: [node('a', '1')], version: '10' }], []);
+    await informer.start();
+    expect(informer.list()).toHaveLength(1);
+  });
+
   it('keeps one copy of what has not changed when it lists again, and nothing of who wrote what', async () => {
     const managed = (name: string, version: string) => ({ metadata: { ...node(name, version).metadata, managedFields: [{ manager: 'kubelet' }] } });
     const { informer, changes } = makeInformer(
@@ -236,7 +243,7 @@ describe('Informer', () => {
   });
 
   it('tells a listener that comes later of what is there already, then of changes like the others', async () => {
-    const { informer, changes } = makeInformer([{ items: [node('a', '1'), node('b', '2')], version: '10' }], [{ end: 'ends' }, { lines: [['DELETED', node('a', '11')]] }]);
+    const { informer, changes } = makeInformer([{ items: [node('a', '1'), node('b', '2')], version: '10' }], [{ end: new KubeError('WatchBroken', 0, 'cut') }, { lines: [['DELETED', node('a', '11')]] }]);
     await informer.start();
     const late: string[] = [];
     informer.onChange(({ type, object }) => late.push(`${type} ${object.metadata.name}`));
@@ -281,6 +288,15 @@ describe('catching up', () => {
     await expect.poll(() => informer.following).toBe(true);
     expect(await informer.catchUp(5_000)).toBe(true);
     expect(informer.list()).toEqual([]);
+  });
+
+  it('is done by a list where no watch lasts', async () => {
+    const lists = Array.from({ length: 1_000 }, (_, index) => ({ items: [node('a', String(index))], version: String(index) }));
+    const { informer } = makeInformer(lists, Array.from({ length: 1_000 }, () => ({ end: 'ends' })));
+    await informer.start();
+    const left = lists.length;
+    expect(await informer.catchUp(5_000)).toBe(true);
+    expect(lists.length).toBeLessThan(left);
   });
 
   it('fails while the API server refuses, and the informer says for how long it has', async () => {

@@ -2,10 +2,11 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import type { Logger } from 'winston';
+import { API_VERSION } from '../api/labels.js';
 import { backoffMs } from './backoff.js';
 import { describeError } from './describeError.js';
 import type { KubeApi, Query } from './kubeApi.js';
-import { isKubeError, KubeError } from './kubeError.js';
+import { isKubeError, isStatus, KubeError } from './kubeError.js';
 import { keyOf, type KubeList, type KubeObject, type ResourceType } from './kubeObject.js';
 import { pagesOf } from './pagesOf.js';
 
@@ -70,6 +71,8 @@ export class Informer<T extends KubeObject> {
   #isUndefined = false;
   #failingSince: number | undefined;
   readonly #counts = { watches: 0, lines: 0 };
+  /** When the last list that is complete began. */
+  #listedAt = -Infinity;
   /** Attempts in a row that ended soon. */
   #short = 0;
   /** Ends the watch, or the pause before the next. */
@@ -124,15 +127,15 @@ export class Informer<T extends KubeObject> {
     void this.start();
     return this.#firstAnswer;
   }
-  /** Whether, within the time, a new watch has told what the copy had missed: the one before may have failed, or hang. Call it after start(). */
+  /** Whether, within the time, a new watch or list has told what the copy had missed: the one before may have failed, or hang. Call it after start(). */
   async catchUp(withinMs: number): Promise<boolean> {
-    const [before, deadline] = [this.#counts.watches, performance.now() + withinMs];
+    const [before, began] = [this.#counts.watches, performance.now()];
     this.#short = 0;
     this.#interrupt();
-    for (let seen: number | undefined, busy = 0; performance.now() < deadline && !this.#abort.signal.aborted; ) {
+    for (let seen: number | undefined, busy = 0; performance.now() < began + withinMs && !this.#abort.signal.aborted; ) {
       await sleep(BACKLOG.pauseMs);
       const lines = this.#following && this.#counts.watches > before ? this.#counts.lines : undefined;
-      if (this.#isUndefined || (lines !== undefined && (lines === seen || ++busy > BACKLOG.most))) return true;
+      if (this.#isUndefined || this.#listedAt > began || (lines !== undefined && (lines === seen || ++busy > BACKLOG.most))) return true;
       seen = lines;
     }
     return false;
@@ -172,7 +175,8 @@ export class Informer<T extends KubeObject> {
         this.#failingSince = undefined;
         return false;
       }
-      this.#isUndefined = isKubeError(error, 'NotFound');
+      // Of a custom resource the API server says it in plain text; of its own kinds, only a proxy would.
+      this.#isUndefined = isKubeError(error, 'NotFound') || (isStatus(error, 404) && this.resource.apiVersion === API_VERSION);
       this.#failingSince = this.#isUndefined ? undefined : (this.#failingSince ?? performance.now());
       // Somebody has deleted its definition: there are none, and whoever needs other kinds does not wait for it.
       if (this.#isUndefined && !this.#synced) this.#isSynced();
@@ -203,7 +207,7 @@ export class Informer<T extends KubeObject> {
   }
 
   async #list(): Promise<void> {
-    const found = new Map<string, T>();
+    const [found, began] = [new Map<string, T>(), performance.now()];
     let version = '';
     for await (const page of pagesOf<T>(this.api, this.resource.collection, this.options.query)) {
       for (const item of page.items) {
@@ -217,6 +221,7 @@ export class Informer<T extends KubeObject> {
     for (const [key, object] of this.#objects) if (found.get(key)?.metadata.uid !== object.metadata.uid) this.#remove(object);
     for (const object of found.values()) this.#put(object);
     this.#resourceVersion = version;
+    this.#listedAt = began;
     this.#isSynced();
   }
 
@@ -251,6 +256,9 @@ export class Informer<T extends KubeObject> {
     this.#interrupt = () => interrupted.abort();
     try {
       await this.api.watch(this.resource.collection, query, onLine, AbortSignal.any([this.#abort.signal, quiet.signal, interrupted.signal]), onOpen);
+      // So ends every watch at a change that the API server cannot put into JSON, which any tenant can make.
+      const isStuck = performance.now() - openedAt < LASTING_MS && this.#resourceVersion === query.resourceVersion;
+      if (isStuck && !interrupted.signal.aborted) this.#resourceVersion = '';
     } catch (error) {
       // There may have been nothing to tell.
       if (!interrupted.signal.aborted && !(quiet.signal.aborted && this.#following)) throw error;

@@ -13,7 +13,7 @@ import { TestChain } from '../../chain/ledger/testing/testChain.js';
 import { startControlPlane, type ControlPlane } from '../../e2e/cluster/controlPlane.js';
 import { kubectlFor } from '../../e2e/stack/kubectl.js';
 import { writeServiceAccountKubeconfig } from '../../e2e/stack/serviceAccountKubeconfig.js';
-import { createInformers, stopInformers, type Informers } from '../informers.js';
+import { catchUpInformers, createInformers, stopInformers, type Informers } from '../informers.js';
 import { PodBooks } from '../ledger/podBooks.js';
 import { Operator } from '../operator.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
@@ -101,4 +101,11 @@ it('a Dispute is a case on the chain, and shows what others file there', async (
     expect(now.status).toMatchObject({ evidence: [expect.any(String), expect.stringContaining('supply')] });
     expect(now.status!.latestReceipt!.id).toBe(newest('case.evidence')!.receiptId);
   });
+});
+
+it('an operator can still take over when the definition of Disputes is deleted', async () => {
+  await admin.delete('/apis/apiextensions.k8s.io/v1/customresourcedefinitions/disputes.enc.metanode.io');
+  await soon(() => expect(admin.get(RESOURCES.Dispute.collection)).rejects.toMatchObject({ status: 404 }));
+  await catchUpInformers(informers!);
+  expect([informers!.disputes.following, informers!.disputes.failingMs]).toEqual([false, 0]);
 });

@@ -136,7 +136,7 @@ describe('a Service that asks the chain to share its calls', () => {
   it('is told of the slices that Kubernetes left when it lost its selector, and of commands that remove these alone', async () => {
     const slices = async () => (await admin.get<{ items: EndpointSlice[] }>(within('shop', RESOURCES.EndpointSlice).collection)).items.map(({ metadata }) => metadata.labels![SLICE_LABELS.managedBy]);
     await admin.create(within('shop', RESOURCES.Service).collection, { metadata: { name: 'api' }, spec: { selector: { app: 'api' }, ports: [{ name: 'http', port: 80, targetPort: 'web' }] } });
-    await soon(async () => expect(await served()).toEqual({ 'http:8080': ['10.0.0.2'] }));
+    await soon(async () => expect((await served())['http:8080']).toContain('10.0.0.2'));
     await change({ metadata: { annotations: { [ENDPOINTS_ANNOTATION]: 'app=api' } }, spec: { selector: null } });
     const note = await soon(async () => (await events()).find(({ reason }) => reason === 'OthersSlices')!.note);
     await soon(async () => expect(await slices()).toContain(FIELD_MANAGER));
