@@ -2,6 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Gate } from '../../api/gate.js';
 import { faulty } from '../../receipts/quorum.js';
+import { whenLate } from '../inflow.js';
 import { vouchedSteps } from './agreedSteps.js';
 import { stepsAnswer, STEPS_PATH } from './answers.js';
 import { ChainError } from './chainError.js';
@@ -9,7 +10,7 @@ import type { ClientLogger } from './clientLogger.js';
 import type { Endpoint, EndpointPool } from './endpointPool.js';
 import { UnknownSetError, type KnownSets } from './knownSets.js';
 import type { Timing } from './timing.js';
-import { GONE, reasonIn, TransportError } from './transport.js';
+import { GONE, Inflow, reasonIn, TransportError } from './transport.js';
 
 /** A truthful answer that does not help yet: the validator is behind. Thrown by `read` functions. */
 export class BehindError extends Error {
@@ -21,6 +22,8 @@ export interface Question<T> {
   /** Checks the answer and returns what it proves; throws ChainError 'Unverified', ShapeError or BehindError. */
   read: (body: unknown) => T;
   timeoutMs: number;
+  /** The answer may have megabytes: while they arrive nobody else is asked, and the time is longer (inflow.ts). */
+  isLarge?: true;
 }
 
 type FaultKind = 'unreachable' | 'unverified' | 'behind' | 'missing' | 'gone';
@@ -77,10 +80,10 @@ export class Validators {
   }
 
   /** What one validator answers, verified. Its health is kept up to date. */
-  async askOne<T>(endpoint: Endpoint, { path, read, timeoutMs }: Question<T>, signal?: AbortSignal): Promise<T> {
+  async askOne<T>(endpoint: Endpoint, { path, read, timeoutMs }: Question<T>, signal?: AbortSignal, inflow?: Inflow): Promise<T> {
     const began = Date.now();
     try {
-      const answer = await endpoint.transport.request({ path, timeoutMs: Math.min(timeoutMs, this.timing.requestMs), signal });
+      const answer = await endpoint.transport.request({ path, timeoutMs: Math.min(timeoutMs, this.timing.requestMs), signal, inflow });
       if (answer.status === 404) throw new MissingError(reasonIn(answer.body));
       if (answer.status !== 200) throw new TransportError(answer.status === GONE ? 'Gone' : 'BadAnswer', `status ${answer.status}: ${reasonIn(answer.body)}`);
       const value = await this.#readWithSets(endpoint, () => read(answer.body), signal);
@@ -143,26 +146,27 @@ export class Validators {
     const answers: T[] = [];
     const faults: Fault[] = [];
     const done = new AbortController();
+    const inflow = question.isLarge && new Inflow();
     return new Promise((resolve) => {
       let next = 0;
-      let hedge: NodeJS.Timeout | undefined;
+      let callOffHedge: (() => void) | undefined;
       const isOver = (): boolean => answers.length === enough || answers.length + faults.length === order.length;
       const finish = (): void => {
-        clearTimeout(hedge);
+        callOffHedge?.();
         resolve({ answers, faults });
         done.abort();
       };
       /** Calls `onward` when the one that it asks has answered or failed, or is late in its turn. */
       const askNext = (onward = (): void => undefined): void => {
-        clearTimeout(hedge);
+        callOffHedge?.();
         const endpoint = isOver() ? undefined : order[next++];
         if (!endpoint) return onward();
-        hedge = setTimeout(() => {
+        callOffHedge = whenLate(this.timing.hedgeMs, inflow?.arrived, () => {
           onward();
           void this.#hedges.through(() => new Promise<void>(askNext));
-        }, this.timing.hedgeMs);
+        });
         const timeoutMs = Math.max(1, deadline - Date.now());
-        this.askOne(endpoint, { ...question, timeoutMs }, done.signal).then(
+        this.askOne(endpoint, { ...question, timeoutMs }, done.signal, inflow).then(
           (answer) => {
             if (answers.length < enough) answers.push(answer);
             if (isOver()) finish();

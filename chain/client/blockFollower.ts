@@ -3,6 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { MerkleFrontier } from '../../receipts/merkle/merkleFrontier.js';
 import type { BlockHeader } from '../../receipts/types.js';
 import { mayBeHeld } from '../holding.js';
+import { LARGE_BYTES, whenLate } from '../inflow.js';
 import type { FinalisedBlock } from '../types.js';
 import { certifiedHeaders, finalisedBlock, statusAnswer } from './answers.js';
 import type { Validators } from './askValidators.js';
@@ -33,9 +34,18 @@ export function causeToLook({ waiting, silentMs, ageMs, unaskedMs }: { waiting: 
   return waiting || silentMs >= quietMs || unaskedMs >= every * watchMs;
 }
 
+interface Followed {
+  endpoint: Endpoint;
+  abort: AbortController;
+  /** Bytes of its stream. */
+  arrived: number;
+}
+
 export class BlockFollower {
   readonly #stopped = new AbortController();
-  #current: { endpoint: Endpoint; abort: AbortController } | undefined;
+  #current: Followed | undefined;
+  /** How many validators were left because they did not bring the chain to this height. */
+  #missed = { height: 0, times: 0 };
   #running: Promise<void> = Promise.resolve();
   #watch: NodeJS.Timeout | undefined;
   #blockAt = performance.now();
@@ -78,9 +88,9 @@ export class BlockFollower {
       const known = steps.length;
       const endpoint = sources.next(Date.now());
       const abort = new AbortController();
-      this.#current = { endpoint, abort };
+      const followed = (this.#current = { endpoint, abort, arrived: 0 });
       try {
-        await followEvents(endpoint, { from: before + 1, timing, hold: { ms: timing.holdMs, beats: false }, abort, onBlocks: (data) => this.#take(data) });
+        await followEvents(endpoint, { from: before + 1, timing, hold: { ms: timing.holdMs, beats: false }, abort, onBlocks: (data) => this.#take(data), onText: (length) => (followed.arrived += length) });
       } catch (error) {
         if (this.#stopped.signal.aborted) return;
         logger.info('leaving an event stream', {
@@ -154,8 +164,16 @@ export class BlockFollower {
     const headers = await Promise.all(others.map((endpoint) => this.#provedHeader(endpoint).catch(() => undefined)));
     const proved = Math.max(0, ...headers.map((header) => (header && header.timestamp >= this.chain.head.timestamp + heldMs ? header.height : 0)));
     if (proved <= this.chain.head.height) return;
-    await sleep(this.options.timing.behindMs);
-    if (this.#current !== followed || this.chain.head.height >= proved) return;
+    if (this.#missed.height <= this.chain.head.height) this.#missed = { height: proved, times: 0 };
+    // Where others were left for the same blocks, it may be the line. The first buys no time, or it could slow down every block unnoticed.
+    const arrived = () => (this.chain.head.height < proved ? Math.min(followed.arrived, this.#missed.times * LARGE_BYTES) : 0);
+    whenLate(this.options.timing.behindMs, arrived, () => {
+      if (this.#current === followed && !followed.abort.signal.aborted && this.chain.head.height < proved) this.#leave(followed, proved);
+    });
+  }
+
+  #leave(followed: Followed, proved: number): void {
+    this.#missed.times += 1;
     followed.endpoint.lied(Date.now());
     followed.abort.abort(`it is at block ${this.chain.head.height} while block ${proved} is final`);
   }

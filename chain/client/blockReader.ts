@@ -24,6 +24,7 @@ export class BlockReader {
     const before = this.#edge?.height === height - 1 ? this.#edge.frontier : await this.#edgeAfter(height - 1);
     const { block, frontier } = await this.validators.ask({
       path: `/v1/blocks/${height}`,
+      isLarge: true,
       timeoutMs: this.timing.callMs,
       read: (body) => {
         const answered = finalisedBlock(body, 'block');

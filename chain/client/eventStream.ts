@@ -17,13 +17,15 @@ export interface EventStreamOptions {
   abort: AbortController;
   /** The blocks that came together, as text; more are read when this resolves. */
   onBlocks: (data: string[]) => void | Promise<void>;
+  /** So many more characters have come. */
+  onText?: (length: number) => void;
 }
 
 /** A validator that ends, or a network that does, tells no lies. */
 const isBroken = (error: unknown): boolean => ['ECONNRESET', 'EPIPE', 'ETIMEDOUT', 'ERR_STREAM_PREMATURE_CLOSE'].includes((error as NodeJS.ErrnoException).code ?? '');
 
 /** Returns only by throwing: TransportError, SseError, or what `onBlocks` threw. */
-export async function followEvents(endpoint: Endpoint, { from, timing, hold, abort, onBlocks }: EventStreamOptions): Promise<never> {
+export async function followEvents(endpoint: Endpoint, { from, timing, hold, abort, onBlocks, onText }: EventStreamOptions): Promise<never> {
   let why = 'the stream was closed';
   const idleMs = timing.idleMs + hold.ms;
   const idle = setTimeout(() => {
@@ -37,6 +39,7 @@ export async function followEvents(endpoint: Endpoint, { from, timing, hold, abo
     const parser = new SseParser(MAX_EVENT_LENGTH);
     for await (const text of response as AsyncIterable<string>) {
       idle.refresh();
+      onText?.(text.length);
       const blocks = parser.push(text).flatMap(({ event, data }) => (event === 'block' ? [data] : []));
       if (blocks.length > 0) await onBlocks(blocks);
     }

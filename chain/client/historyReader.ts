@@ -36,6 +36,7 @@ export class HistoryReader {
     const query = new URLSearchParams({ scope: range.scope, from: String(range.from), to: String(range.to) });
     return this.validators.ask({
       path: `/v1/history?${query.toString()}`,
+      isLarge: true,
       timeoutMs,
       read: (body) => {
         const answer = historyAnswer(body, 'answer');

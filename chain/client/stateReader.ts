@@ -66,7 +66,7 @@ export class VerifyingStateReader {
       const range = { prefix, after, floor };
       const path = `/v1/state-list?prefix=${encodeURIComponent(prefix)}&limit=${PAGE}${after === undefined ? '' : `&after=${encodeURIComponent(after)}`}`;
       const read = (body: unknown) => this.#readPage(stateListAnswer(body, 'answer'), range, found);
-      const ends = await this.validators.askSeveral({ path, timeoutMs, read }, this.validators.enough);
+      const ends = await this.validators.askSeveral({ path, timeoutMs, read, isLarge: true }, this.validators.enough);
       // As far as all of them came.
       after = ends.filter((end) => end !== undefined).toSorted()[0];
       for (const key of [...found.keys()].toSorted()) {

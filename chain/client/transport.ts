@@ -4,6 +4,7 @@ import https from 'node:https';
 import { http, refuseUpgrade } from '../../api/http.js';
 import { parseAnswer } from '../../api/parseAnswer.js';
 import { readBody } from '../../api/readBody.js';
+import { LARGE_BYTES, whenLate } from '../inflow.js';
 
 export type TransportErrorCode = 'BadEndpoint' | 'Unreachable' | 'TimedOut' | 'TooLarge' | 'BadAnswer' | 'Gone';
 /** The status of what a validator has dropped, or never had (RFC 9110, 15.5.11). */
@@ -29,6 +30,14 @@ export interface Request {
   /** Of one without a body. */
   headers?: Record<string, string>;
   signal?: AbortSignal;
+  /** Of an answer that may be large: its bytes are counted here, and those counted buy it time beyond `timeoutMs`. */
+  inflow?: Inflow | undefined;
+}
+/** Of all who were asked the same, for their answers share the line. */
+export class Inflow {
+  #bytes = 0;
+  readonly count = (chunk: Buffer): void => void (this.#bytes += chunk.length);
+  readonly arrived = (): number => Math.min(LARGE_BYTES, this.#bytes);
 }
 export interface Answer {
   status: number;
@@ -66,12 +75,13 @@ export class Transport {
     // Not by a signal of its own: listening to one costs much of what a request does.
     let sent: ClientRequest | undefined;
     let late = false;
-    const timer = setTimeout(() => {
+    const callOff = whenLate(request.timeoutMs, request.inflow?.arrived, () => {
       late = true;
       sent?.destroy(new Error('late'));
-    }, request.timeoutMs);
+    });
     try {
       const response = await this.#send(request, (begun) => (sent = begun));
+      if (request.inflow) response.on('data', request.inflow.count);
       const text = await readText(response);
       return { status: response.statusCode ?? 0, body: parse(text, request.path) };
     } catch (cause) {
@@ -79,7 +89,7 @@ export class Transport {
       if (late) throw new TransportError('TimedOut', `no answer within ${request.timeoutMs} ms`, { cause });
       throw new TransportError('Unreachable', reasonOf(cause), { cause });
     } finally {
-      clearTimeout(timer);
+      callOff();
     }
   }
 

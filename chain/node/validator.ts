@@ -228,7 +228,7 @@ export class Validator {
         this.#driver.message(FIRST_LINK + from, message);
       },
       yourVotes: (votes) => this.#forgotten.shown(votes, this.#chain.height + 1),
-      compact: (from, message, leaves) => this.#compact.received(from, message, leaves),
+      compact: (from, message, leaves) => (this.#sync.isFarBehind ? undefined : this.#compact.received(from, message, leaves)),
       getBodies: (from, leaves) => this.#compact.answer(from, leaves),
       bodies: (from, transactions) => this.#compact.bodies(from, transactions),
       announce: (from, ids) => this.#announced(from, ids),
@@ -253,6 +253,7 @@ export class Validator {
       height: () => this.#chain.height,
       faulty: () => faulty(this.#set.validators.length),
       request: (to, from, limit) => !this.#snapshots.fetching && this.#mesh.send(to, 'bulk', encodePeerMessage('getBlocks', { from, limit })),
+      arrived: (from) => this.#mesh.bytesSoFar(from, 'bulk'),
       apply: (block) => this.#driver.applySynced(() => this.#chain.checkFinal(block), block.header.height, block.certificate),
       changed: (syncing) => this.#reportSync(syncing),
       refused: (from, reason) => this.hooks.logger.warn('blocks of a validator were refused', { code: 'SyncRefused', peer: this.#roster.nameOf(from), reason }),
@@ -297,7 +298,7 @@ export class Validator {
   }
 
   #announced(from: number, ids: string[]): void {
-    this.#gossip.announced(from, ids);
+    if (!this.#sync.isFarBehind) this.#gossip.announced(from, ids);
     const address = this.#set.validators[this.#roster.indexIn(this.#set, from)]?.address;
     if (address !== undefined) for (const id of ids) this.#withholding.acknowledged(id, address, this.#chain.height, this.#sync.heightOf(from));
   }

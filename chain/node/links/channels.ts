@@ -79,6 +79,11 @@ export class Reassembler {
   readonly #parts: Uint8Array[][] = CHANNELS.map(() => []);
   readonly #bytes: number[] = CHANNELS.map(() => 0);
 
+  /** Of the message that is arriving. */
+  bytesSoFar(channel: Channel): number {
+    return this.#bytes[CHANNELS.indexOf(channel)]!;
+  }
+
   /** The message that this record completes. Throws LinkError 'BadRecord' or 'TooLong': the link is then to be closed. */
   push(record: Uint8Array): { channel: Channel; message: Uint8Array } | undefined {
     const head = record[0];

@@ -132,6 +132,11 @@ export class Link {
     return this.#queue.waitingBytes;
   }
 
+  /** Of the message that is arriving. */
+  bytesSoFar(channel: Channel): number {
+    return this.#reassembler.bytesSoFar(channel);
+  }
+
   /** Queued by the channel's priority. Throws LinkError 'TooLong'. */
   send(channel: Channel, message: Uint8Array): void {
     if (this.#closed) return;

@@ -138,6 +138,11 @@ export class PeerMesh {
     return link !== undefined;
   }
 
+  /** Of the message that is arriving. */
+  bytesSoFar(index: number, channel: Channel): number {
+    return this.#peers[index]?.link?.bytesSoFar(channel) ?? 0;
+  }
+
   broadcast(channel: Channel, message: Uint8Array): void {
     for (const { link } of this.#peers) link?.send(channel, message);
   }

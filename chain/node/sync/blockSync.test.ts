@@ -11,7 +11,9 @@ function start(connected = [1, 2, 3], fault = new Error('the state root differs'
   const asked: string[] = [];
   const refused: string[] = [];
   const states: boolean[] = [];
+  const arrived = vi.fn((_peer: number) => 0);
   const sync = new BlockSync({
+    arrived,
     height: () => height,
     faulty: () => faulty,
     request: (peer, from) => connected.includes(peer) && (asked.push(`${peer}:${from}`), true),
@@ -23,7 +25,7 @@ function start(connected = [1, 2, 3], fault = new Error('the state root differs'
     changed: (syncing) => states.push(syncing),
     refused: (peer, reason) => refused.push(`${peer} ${reason}`),
   });
-  return { sync, asked, refused, states, connected, setHeight: (to: number) => (height = to), height: () => height };
+  return { sync, arrived, asked, refused, states, connected, setHeight: (to: number) => (height = to), height: () => height };
 }
 
 beforeEach(() => void vi.useFakeTimers());
@@ -39,6 +41,29 @@ describe('BlockSync', () => {
     expect(asked).toEqual(['1:1', '2:4']);
     await sync.received(2, [blockAt(4), blockAt(5)]);
     expect([height(), sync.syncing, states]).toEqual([5, false, [true, false]]);
+  });
+
+  it('asks nobody else while a large answer arrives, and who sent that last from then on', async () => {
+    const { sync, arrived, asked } = start();
+    const began = performance.now();
+    arrived.mockImplementation(() => 1_000 * (performance.now() - began));
+    for (const peer of [1, 2, 3]) sync.learned(peer, 300);
+    vi.advanceTimersByTime(3_000);
+    expect(asked).toEqual(['1:1']);
+    for (let height = 1; height <= 4; height++) await sync.received(Number(asked.at(-1)!.split(':')[0]), [blockAt(height)]);
+    expect(asked).toEqual(['1:1', '2:2', '3:3', '2:4', '3:5']);
+  });
+
+  it('is far behind while it catches up and f+1 say so', async () => {
+    const { sync, setHeight } = start();
+    sync.learned(1, 300);
+    sync.learned(2, 5);
+    await sync.received(1, [blockAt(1)]);
+    expect([sync.syncing, sync.isFarBehind]).toEqual([true, false]);
+    sync.learned(2, 300);
+    expect(sync.isFarBehind).toBe(true);
+    setHeight(295);
+    expect(sync.isFarBehind).toBe(false);
   });
 
   it('asks the others too while one that claims most gives little', async () => {

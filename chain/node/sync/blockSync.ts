@@ -1,4 +1,5 @@
 // Fetches final blocks from other validators when this one is behind, one request at a time, another validator when one does not deliver.
+import { whenLate } from '../../inflow.js';
 import { NodeError, reasonOf } from '../nodeError.js';
 import type { SyncBlock } from '../peerMessages.js';
 import { OthersHeights } from './othersHeights.js';
@@ -11,6 +12,8 @@ const LATE_MS = 1_000;
 /** A validator that is one block behind usually commits it itself in a moment. */
 const PATIENCE_MS = 400;
 const EXCLUDED_MS = 60_000;
+/** Blocks; the core keeps nothing of a height that is so far ahead. */
+const FAR = 8;
 
 export interface SyncHooks {
   height(): number;
@@ -18,6 +21,8 @@ export interface SyncHooks {
   faulty(): number;
   /** Asks the peer for blocks; false when there is no link. */
   request(peer: number, from: number, limit: number): boolean;
+  /** Bytes that have come of the message that the peer is sending. */
+  arrived(peer: number): number;
   /** Verifies, executes and commits; false when the block was committed meanwhile. Throws when it is not what a final block must be, and any NodeError but 'BadBlock' when it is this validator that cannot go on. */
   apply(block: SyncBlock): Promise<boolean>;
   /** Catching up began or ended. */
@@ -44,7 +49,7 @@ export class BlockSync {
   readonly others = new OthersHeights();
   readonly #peers = new Map<number, Peer>();
   #requests = 0;
-  #asked: { peer: number; from: number; at: number; timer: NodeJS.Timeout } | undefined;
+  #asked: { peer: number; from: number; at: number; callOff: () => void } | undefined;
   #applying = false;
   #waiting: NodeJS.Timeout | undefined;
   /** Three times what the last answer took; twice as long after each that did not come. */
@@ -57,6 +62,10 @@ export class BlockSync {
   get syncing(): boolean {
     return this.#syncing;
   }
+  /** By the word of f+1. What the others propose and announce now would take the line from the blocks, which bring it too. */
+  get isFarBehind(): boolean {
+    return this.#syncing && this.heightSaidBy(this.hooks.faulty() + 1) > this.hooks.height() + FAR;
+  }
   /** Highest block that a peer said it has; undefined when it said nothing in this run. */
   heightOf(peer: number): number | undefined {
     return this.#peers.get(peer)?.height;
@@ -65,7 +74,7 @@ export class BlockSync {
   stop(): void {
     this.#stopped = true;
     clearTimeout(this.#waiting);
-    clearTimeout(this.#asked?.timer);
+    this.#asked?.callOff();
   }
 
   /** A peer says that it has this block. */
@@ -114,11 +123,12 @@ export class BlockSync {
   async received(peer: number, blocks: SyncBlock[]): Promise<void> {
     if (this.#applying) return;
     if (this.#asked?.peer !== peer) return this.#receivedLate(peer, blocks);
-    const { from, timer, at } = this.#asked;
+    const { from, at } = this.#asked;
     const first = blocks[0]?.header.height ?? from;
     // It was asked before, and took longer than was waited for: the answer to this question comes after it.
     if (first < from) return;
-    this.#stopWaiting(timer);
+    this.#stopWaiting();
+    if (performance.now() - at > this.#patienceMs) this.#peers.get(peer)!.lateUntil = performance.now() + EXCLUDED_MS;
     Object.assign(this.#peers.get(peer)!, { owes: false, excludedUntil: 0 });
     this.#patienceMs = Math.min(ANSWER_MS.most, Math.max(ANSWER_MS.least, 3 * (performance.now() - at)));
     if (blocks.length === 0) return this.#hasNone(peer);
@@ -131,13 +141,13 @@ export class BlockSync {
     const known = this.#peers.get(peer);
     if (!known?.owes || blocks[0]?.header.height !== this.hooks.height() + 1) return;
     Object.assign(known, { owes: false, excludedUntil: 0 });
-    this.#stopWaiting(this.#asked?.timer);
+    this.#stopWaiting();
     this.#patienceMs = ANSWER_MS.most;
     await this.#apply(peer, blocks);
   }
 
-  #stopWaiting(timer: NodeJS.Timeout | undefined): void {
-    clearTimeout(timer);
+  #stopWaiting(): void {
+    this.#asked?.callOff();
     this.#asked = undefined;
   }
 
@@ -196,7 +206,7 @@ export class BlockSync {
       return this.#consider(true);
     }
     Object.assign(this.#peers.get(peer)!, { asked: ++this.#requests, owes: true });
-    this.#asked = { peer, from, at: performance.now(), timer: setTimeout(() => this.#late(peer), this.#patienceMs) };
+    this.#asked = { peer, from, at: performance.now(), callOff: whenLate(this.#patienceMs, () => this.hooks.arrived(peer), () => this.#late(peer)) };
   }
 
   #late(peer: number): void {
@@ -211,8 +221,7 @@ export class BlockSync {
   #giveUp(reason: string, exclude: boolean): void {
     const asked = this.#asked;
     if (!asked) return;
-    clearTimeout(asked.timer);
-    this.#asked = undefined;
+    this.#stopWaiting();
     if (exclude) this.#exclude(asked.peer, reason, true);
     else {
       this.#peers.delete(asked.peer);

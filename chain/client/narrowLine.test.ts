@@ -1,0 +1,34 @@
+// Behind a line that takes longer for a large block than the client waits for a validator.
+import { afterEach, beforeEach, expect, it } from 'vitest';
+import { narrowLine } from './testing/narrowLine.js';
+import { FakeNetwork } from './testing/network.js';
+
+const LARGE = 3_000_000;
+let network: FakeNetwork;
+let line: Awaited<ReturnType<typeof narrowLine>>;
+beforeEach(async () => {
+  network = await new FakeNetwork().start();
+  line = await narrowLine(network.endpoints, 2_000);
+});
+afterEach(async () => {
+  await network.stop();
+  line.close();
+});
+const commitLarge = () => network.chain.commit({}, [network.chain.transaction('workload.put', { padding: 'x'.repeat(LARGE) })]);
+
+it('the chain is followed past that block', async () => {
+  const client = await network.startedClient({ endpoints: line.endpoints, timing: { behindMs: 200 } });
+  commitLarge();
+  network.chain.commit();
+  await expect.poll(() => client.head().height, { timeout: 20_000 }).toBe(network.chain.height);
+}, 30_000);
+
+it('that block is read, and not from every validator at once', async () => {
+  commitLarge();
+  network.chain.commit();
+  const client = await network.startedClient({ endpoints: line.endpoints, timing: { hedgeMs: 500, requestMs: 1_000 } });
+  const heights: number[] = [];
+  client.onBlock(({ header }) => heights.push(header.height), 2);
+  await expect.poll(() => heights, { timeout: 20_000 }).toEqual([2, 3]);
+  expect(line.carried()).toBeLessThan(3 * LARGE);
+}, 30_000);
