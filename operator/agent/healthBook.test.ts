@@ -49,7 +49,19 @@ describe('HealthBook', () => {
     }
     expect(goneAt.slice(1)).toEqual([Infinity, Infinity, Infinity]);
     expect(goneAt[0]).toBeGreaterThan(stopsAt);
-    expect(goneAt[0]).toBeLessThan(stopsAt + 500 * Math.max(...durations));
+    expect(goneAt[0]).toBeLessThanOrEqual(stopsAt + 500 * Math.max(...durations));
+  });
+
+  it('loses no node with a short lease among longer ones because none could be written for a while', () => {
+    const book = new HealthBook();
+    const renewedAt = [0, 0, 0, 0, 0];
+    const durations = [40, 40, 240, 240, 240];
+    for (let now = 0; now < 300_000; now += 4_000) {
+      // They get through again one after the other.
+      for (const [node, seconds] of durations.entries()) if (now - renewedAt[node]! >= 250 * seconds && (now < 124_000 || now >= 184_000 + 8_000 * node)) renewedAt[node] = now;
+      book.leases(durations.map((seconds, node) => [`n${node}`, String(renewedAt[node]), seconds] as const), now);
+      expect([book.of('n0', now), book.of('n1', now)]).toEqual(['alive', 'alive']);
+    }
   });
 
   it('goes by renewals of the lease, whatever their clock says', () => {

@@ -25,6 +25,8 @@ interface Lease {
   slowness: number;
   /** It was too late, and stays so whatever becomes of the others. */
   isOver?: true;
+  /** It was given its time again after a pause that was long for it, and usual for most. Once, or it would never be over among these. */
+  wasSpared?: true;
 }
 
 const ageOf = ({ at, slowness }: Lease, now: number): number => (now - at) / slowness;
@@ -65,14 +67,24 @@ export class HealthBook {
     const there = new Map([...renewals].map(([name, renewTime, seconds = 0]) => [name, { renewTime, slowness: Math.min(SLOWEST, Math.max(1, (1_000 * seconds) / LEASE_OVER_MS)) }]));
     const renewed = [...there].filter(([name, { renewTime }]) => this.#leases.get(name)?.renewTime !== renewTime);
     // While none is renewed it is the cluster that cannot write them, as without etcd's quorum, and the pods of all nodes would be removed. Each has its time again then.
-    const wasStill = now - this.#renewed > LEASE_STALE_MS * this.#usualSlowness();
-    if (renewed.length > 0) this.#renewed = now;
-    if (this.#wasAway || (renewed.length > 0 && wasStill)) this.#beginAnew(now);
+    if (this.#wasAway) this.#beginAnew(now);
+    if (renewed.length > 0) this.#goOn(now);
     for (const [name, lease] of renewed) this.#leases.set(name, { at: now, ...lease });
     for (const [name, { at }] of this.#leases) if (!there.has(name) && now - at > FORGOTTEN_MS) this.#leases.delete(name);
     const patienceMs = this.#patience(now);
-    if (wasStill && renewed.length === 0) return;
-    for (const lease of this.#leases.values()) if (ageOf(lease, now) > patienceMs) lease.isOver = true;
+    for (const lease of this.#leases.values()) if (ageOf(lease, now) > patienceMs && !this.#isStill(lease.slowness, now)) lease.isOver = true;
+  }
+
+  /** None was renewed for longer than one of this slowness may take. */
+  #isStill(slowness: number, now: number): boolean {
+    return now - this.#renewed > LEASE_STALE_MS * slowness;
+  }
+
+  /** Some were renewed. */
+  #goOn(now: number): void {
+    if (this.#isStill(this.#usualSlowness(), now)) this.#beginAnew(now);
+    else for (const lease of this.#leases.values()) if (!lease.wasSpared && this.#isStill(lease.slowness, now)) Object.assign(lease, { at: now, wasSpared: true });
+    this.#renewed = now;
   }
 
   /** The median of the leases that are not over. */
