@@ -36,6 +36,8 @@ interface Fault {
 const MAX_PAUSE_MS = 500;
 /** Of reads that are late because the client asks for much, each would be asked of all validators, and be later still (as Envoy's retry budget). */
 const HEDGES_AT_ONCE = 8;
+/** Round trips until a large answer begins, over a new connection: a second copy would take half of the line to its end. */
+const FIRST_BYTE = 3;
 
 export class Validators {
   readonly #hedges = new Gate(HEDGES_AT_ONCE);
@@ -82,6 +84,7 @@ export class Validators {
   /** What one validator answers, verified. Its health is kept up to date. */
   async askOne<T>(endpoint: Endpoint, { path, read, timeoutMs }: Question<T>, signal?: AbortSignal, inflow?: Inflow): Promise<T> {
     const began = Date.now();
+    const slow = inflow && setTimeout(() => endpoint.tookLong(Date.now()), this.timing.requestMs);
     try {
       const answer = await endpoint.transport.request({ path, timeoutMs: Math.min(timeoutMs, this.timing.requestMs), signal, inflow });
       if (answer.status === 404) throw new MissingError(reasonIn(answer.body));
@@ -92,6 +95,8 @@ export class Validators {
     } catch (error) {
       this.note(endpoint, path, error, signal);
       throw error;
+    } finally {
+      clearTimeout(slow);
     }
   }
 
@@ -127,8 +132,9 @@ export class Validators {
     const answers: T[] = [];
     const faults: Fault[] = [];
     const done = new AbortController();
+    const inflow = question.isLarge && new Inflow();
     const asked = this.pool.ordered(Date.now()).map((endpoint) =>
-      this.askOne(endpoint, question, done.signal).then(
+      this.askOne(endpoint, question, done.signal, inflow).then(
         (value) => {
           answers.push(value);
           if (areEnough(answers)) setTimeout(() => done.abort(), graceMs).unref();
@@ -142,7 +148,7 @@ export class Validators {
 
   /** Hedged: the next one is asked when one fails, or has not answered for a while. */
   #askOnce<T>(question: Question<T>, deadline: number, enough: number): Promise<{ answers: T[]; faults: Fault[] }> {
-    const order = this.pool.ordered(Date.now());
+    const order = this.pool.ordered(Date.now(), question.isLarge);
     const answers: T[] = [];
     const faults: Fault[] = [];
     const done = new AbortController();
@@ -161,7 +167,7 @@ export class Validators {
         callOffHedge?.();
         const endpoint = isOver() ? undefined : order[next++];
         if (!endpoint) return onward();
-        callOffHedge = whenLate(this.timing.hedgeMs, inflow?.arrived, () => {
+        callOffHedge = whenLate(this.timing.hedgeMs + (inflow ? FIRST_BYTE * endpoint.latencyMs : 0), inflow?.arrived, () => {
           onward();
           void this.#hedges.through(() => new Promise<void>(askNext));
         });

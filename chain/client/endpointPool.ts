@@ -4,6 +4,7 @@ import type { Timing } from './timing.js';
 
 const SMOOTHING = 0.2;
 const MAX_PAUSE_MS = 10_000;
+const SLOW_MS = 600_000;
 
 /** One validator's API and what was seen of it. */
 export class Endpoint {
@@ -12,6 +13,8 @@ export class Endpoint {
   failures = 0;
   /** Asked last until then; ms since the epoch. */
   avoidedUntil = 0;
+  /** The same for large answers alone, of which quick small ones say nothing. */
+  slowUntil = 0;
 
   constructor(
     readonly url: string,
@@ -30,6 +33,11 @@ export class Endpoint {
     this.avoidedUntil = Math.max(this.avoidedUntil, now + Math.min(MAX_PAUSE_MS, this.timing.retryMs * 2 ** Math.min(10, this.failures)));
   }
 
+  /** A large answer takes long: by the line, or because it buys time with anything. */
+  tookLong(now: number): void {
+    this.slowUntil = now + SLOW_MS;
+  }
+
   /** It gave an answer that did not verify. */
   lied(now: number): void {
     this.avoidedUntil = Math.max(this.avoidedUntil, now + this.timing.distrustMs);
@@ -45,10 +53,11 @@ export class EndpointPool {
   }
 
   /** All of them, best first. */
-  ordered(now: number): Endpoint[] {
+  ordered(now: number, forLarge = false): Endpoint[] {
+    const slow = ({ slowUntil }: Endpoint) => (forLarge ? Math.max(0, slowUntil - now) : 0);
     const avoided = ({ avoidedUntil }: Endpoint) => Math.max(0, avoidedUntil - now);
     // One that has not answered since it failed has no better time to show than those that do.
-    return this.endpoints.toSorted((a, b) => avoided(a) - avoided(b) || a.failures - b.failures || a.latencyMs - b.latencyMs);
+    return this.endpoints.toSorted((a, b) => avoided(a) - avoided(b) || slow(a) - slow(b) || a.failures - b.failures || a.latencyMs - b.latencyMs);
   }
 
   close(): void {

@@ -1,5 +1,6 @@
 // Behind a line that takes longer for a large block than the client waits for a validator.
 import { afterEach, beforeEach, expect, it } from 'vitest';
+import type { FakeValidator } from './testing/fakeValidator.js';
 import { narrowLine } from './testing/narrowLine.js';
 import { FakeNetwork } from './testing/network.js';
 
@@ -31,4 +32,15 @@ it('that block is read, and not from every validator at once', async () => {
   client.onBlock(({ header }) => heights.push(header.height), 2);
   await expect.poll(() => heights, { timeout: 20_000 }).toEqual([2, 3]);
   expect(line.carried()).toBeLessThan(3 * LARGE);
+}, 30_000);
+
+it('a validator that buys time with blanks does so once, though it is the quickest in all else', async () => {
+  for (let times = 0; times < 5; times++) network.chain.commit();
+  const asked: FakeValidator[] = [];
+  for (const validator of network.validators) validator.fault = (path) => (path.startsWith('/v1/blocks/') && (asked.push(validator), asked[0] === validator) ? 'blanks' : undefined);
+  const client = await network.startedClient({ timing: { hedgeMs: 500 } });
+  const heights: number[] = [];
+  client.onBlock(({ header }) => heights.push(header.height), 2);
+  await expect.poll(() => heights, { timeout: 20_000 }).toEqual([2, 3, 4, 5, 6]);
+  expect(asked.filter((validator) => validator === asked[0])).toHaveLength(1);
 }, 30_000);

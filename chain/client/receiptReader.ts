@@ -53,6 +53,7 @@ export class ReceiptReader {
     const query = new URLSearchParams({ kind: subject.kind, namespace: subject.namespace ?? '', name: subject.name, limit: String(limit) });
     const question = {
       path: `/v1/receipts?${query.toString()}`,
+      isLarge: true as const,
       timeoutMs: this.timing.callMs,
       read: (body: unknown) => {
         const { receipts, prunedBefore = 0 } = receiptsAnswer(body, 'answer');

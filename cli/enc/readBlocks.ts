@@ -3,7 +3,8 @@ import type { ChainClient } from '../../chain/client/types.js';
 import type { FinalisedBlock } from '../../chain/types.js';
 import { CliError } from '../bpci/cliError.js';
 
-const PATIENCE_MS = 15_000;
+/** Longer than a faulty validator can hold up one read (chain/inflow.ts). */
+const PATIENCE_MS = 30_000;
 
 /** Blocks `from` to `to`, each verified. Throws CliError when the next one does not arrive in time. */
 export async function* readBlocks(client: Pick<ChainClient, 'onBlock'>, from: number, to: number): AsyncIterable<FinalisedBlock> {

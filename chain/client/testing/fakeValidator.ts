@@ -16,7 +16,7 @@ import type { FakeChain, Snapshot } from './fakeChain.js';
 
 /** Changes an answer before it leaves: `path` is that of the request without its query. */
 export type Tamper = (answer: unknown, path: string) => unknown;
-export type Fault = 'hang' | 'close' | 'garbage' | 'oversized' | 'error';
+export type Fault = 'hang' | 'close' | 'garbage' | 'oversized' | 'error' | 'blanks';
 
 class Missing extends Error {}
 class Gone extends Error {}
@@ -218,5 +218,6 @@ function fail(fault: Fault, response: ServerResponse): void {
   if (fault === 'close') response.destroy();
   else if (fault === 'error') send(response, 500, { error: { code: 'Internal', message: 'this validator could not answer' } });
   else if (fault === 'garbage') response.end('{"header": oops');
+  else if (fault === 'blanks') response.write(' '.repeat(1_000_000));
   else if (fault === 'oversized') response.end(`"${'x'.repeat(17 * 1024 * 1024)}"`);
 }

@@ -54,6 +54,15 @@ describe('BlockSync', () => {
     expect(asked).toEqual(['1:1', '2:2', '3:3', '2:4', '3:5']);
   });
 
+  it('gives no time for bytes to one that alone says that it is far ahead', () => {
+    const { sync, arrived, asked } = start();
+    arrived.mockReturnValue(4_000_000);
+    sync.learned(1, 1_000_000);
+    for (const peer of [2, 3]) sync.learned(peer, 1);
+    vi.advanceTimersByTime(500);
+    expect(asked).toEqual(['1:1', '2:1']);
+  });
+
   it('is far behind while it catches up and f+1 say so', async () => {
     const { sync, setHeight } = start();
     sync.learned(1, 300);

@@ -62,9 +62,13 @@ export class BlockSync {
   get syncing(): boolean {
     return this.#syncing;
   }
-  /** By the word of f+1. What the others propose and announce now would take the line from the blocks, which bring it too. */
+  /** What the others propose and announce now would take the line from the blocks, which bring it too. */
   get isFarBehind(): boolean {
-    return this.#syncing && this.heightSaidBy(this.hooks.faulty() + 1) > this.hooks.height() + FAR;
+    return this.#syncing && this.#areFarAhead();
+  }
+  /** An honest one among them. */
+  #areFarAhead(): boolean {
+    return [...this.#peers.values()].filter(({ height, claimed }) => claimed && height > this.hooks.height() + FAR).length > this.hooks.faulty();
   }
   /** Highest block that a peer said it has; undefined when it said nothing in this run. */
   heightOf(peer: number): number | undefined {
@@ -206,7 +210,9 @@ export class BlockSync {
       return this.#consider(true);
     }
     Object.assign(this.#peers.get(peer)!, { asked: ++this.#requests, owes: true });
-    this.#asked = { peer, from, at: performance.now(), callOff: whenLate(this.#patienceMs, () => this.hooks.arrived(peer), () => this.#late(peer)) };
+    // Only then, or one that claims to be ahead would buy time with anything whenever this validator misses a block.
+    const arrived = () => (this.#areFarAhead() ? this.hooks.arrived(peer) : 0);
+    this.#asked = { peer, from, at: performance.now(), callOff: whenLate(this.#patienceMs, arrived, () => this.#late(peer)) };
   }
 
   #late(peer: number): void {
