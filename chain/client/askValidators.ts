@@ -84,7 +84,6 @@ export class Validators {
   /** What one validator answers, verified. Its health is kept up to date. */
   async askOne<T>(endpoint: Endpoint, { path, read, timeoutMs }: Question<T>, signal?: AbortSignal, inflow?: Inflow): Promise<T> {
     const began = Date.now();
-    const slow = inflow && setTimeout(() => endpoint.tookLong(Date.now()), this.timing.requestMs);
     try {
       const answer = await endpoint.transport.request({ path, timeoutMs: Math.min(timeoutMs, this.timing.requestMs), signal, inflow });
       if (answer.status === 404) throw new MissingError(reasonIn(answer.body));
@@ -95,8 +94,6 @@ export class Validators {
     } catch (error) {
       this.note(endpoint, path, error, signal);
       throw error;
-    } finally {
-      clearTimeout(slow);
     }
   }
 
@@ -153,12 +150,19 @@ export class Validators {
     const faults: Fault[] = [];
     const done = new AbortController();
     const inflow = question.isLarge && new Inflow();
+    /** Since when a large answer of each is waited for. */
+    const open = new Map<Endpoint, number>();
+    const waited = (endpoint: Endpoint): void => {
+      endpoint.waitedFor(open.get(endpoint) ?? Infinity, Date.now());
+      open.delete(endpoint);
+    };
     return new Promise((resolve) => {
       let next = 0;
       let callOffHedge: (() => void) | undefined;
       const isOver = (): boolean => answers.length === enough || answers.length + faults.length === order.length;
       const finish = (): void => {
         callOffHedge?.();
+        for (const endpoint of open.keys()) waited(endpoint);
         resolve({ answers, faults });
         done.abort();
       };
@@ -172,12 +176,15 @@ export class Validators {
           void this.#hedges.through(() => new Promise<void>(askNext));
         });
         const timeoutMs = Math.max(1, deadline - Date.now());
+        if (inflow) open.set(endpoint, Date.now());
         this.askOne(endpoint, { ...question, timeoutMs }, done.signal, inflow).then(
           (answer) => {
+            waited(endpoint);
             if (answers.length < enough) answers.push(answer);
             if (isOver()) finish();
           },
           (error: unknown) => {
+            waited(endpoint);
             faults.push(faultOf(endpoint, error));
             if (isOver()) finish();
             else askNext();

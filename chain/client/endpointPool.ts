@@ -4,7 +4,8 @@ import type { Timing } from './timing.js';
 
 const SMOOTHING = 0.2;
 const MAX_PAUSE_MS = 10_000;
-const SLOW_MS = 600_000;
+/** So one that buys time with anything gets some 3 % of a client's. */
+const SLOW_TIMES = 32;
 
 /** One validator's API and what was seen of it. */
 export class Endpoint {
@@ -33,9 +34,9 @@ export class Endpoint {
     this.avoidedUntil = Math.max(this.avoidedUntil, now + Math.min(MAX_PAUSE_MS, this.timing.retryMs * 2 ** Math.min(10, this.failures)));
   }
 
-  /** A large answer takes long: by the line, or because it buys time with anything. */
-  tookLong(now: number): void {
-    this.slowUntil = now + SLOW_MS;
+  /** A large answer was waited for since `began`, whether it came or not. */
+  waitedFor(began: number, now: number): void {
+    if (now - began > this.timing.hedgeMs) this.slowUntil = Math.max(this.slowUntil, now + SLOW_TIMES * (now - began));
   }
 
   /** It gave an answer that did not verify. */

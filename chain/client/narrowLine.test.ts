@@ -38,7 +38,7 @@ it('a validator that buys time with blanks does so once, though it is the quicke
   for (let times = 0; times < 5; times++) network.chain.commit();
   const asked: FakeValidator[] = [];
   for (const validator of network.validators) validator.fault = (path) => (path.startsWith('/v1/blocks/') && (asked.push(validator), asked[0] === validator) ? 'blanks' : undefined);
-  const client = await network.startedClient({ timing: { hedgeMs: 500 } });
+  const client = await network.startedClient({ timing: { hedgeMs: 500, requestMs: 5_000 } });
   const heights: number[] = [];
   client.onBlock(({ header }) => heights.push(header.height), 2);
   await expect.poll(() => heights, { timeout: 20_000 }).toEqual([2, 3, 4, 5, 6]);
