@@ -74,7 +74,10 @@ export function slicesOf(service: Service, targets: readonly Target[]): Endpoint
   return [...slices.values()];
 }
 
-const contentOf = ({ addressType, endpoints, ports }: EndpointSlice) => ({ addressType, endpoints: endpoints ?? [], ports: ports ?? [] });
+/** The slices of a Service that was made anew are those of the one before, which may have been headless. */
+const isInPlace = (wanted: EndpointSlice, there: EndpointSlice | undefined): boolean =>
+  there?.metadata.ownerReferences?.some(({ uid }) => uid === wanted.metadata.ownerReferences?.[0]?.uid) === true &&
+  isDeepStrictEqual([there.addressType, there.endpoints, there.ports], [wanted.addressType, wanted.endpoints, wanted.ports]);
 
 /** What is to be applied, so that the wanted slices are there and no others lead anywhere. */
 export function changedSlices(wanted: readonly EndpointSlice[], present: readonly EndpointSlice[]): EndpointSlice[] {
@@ -84,5 +87,5 @@ export function changedSlices(wanted: readonly EndpointSlice[], present: readonl
     const { name, namespace, labels, ownerReferences } = metadata;
     return { apiVersion, kind, metadata: { name, namespace, labels, ownerReferences }, addressType, endpoints: [], ports: [] };
   });
-  return [...wanted.filter((slice) => !there.has(slice.metadata.name) || !isDeepStrictEqual(contentOf(there.get(slice.metadata.name)!), contentOf(slice))), ...emptied];
+  return [...wanted.filter((slice) => !isInPlace(slice, there.get(slice.metadata.name))), ...emptied];
 }

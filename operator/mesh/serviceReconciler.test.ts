@@ -67,6 +67,19 @@ describe('a Service whose calls the chain shares', () => {
     expect(list).toHaveBeenCalledTimes(3);
     expect(events.filter(({ type }) => type === 'Warning').map(({ reason }) => reason)).toEqual(['OthersSlices']);
   });
+  it('is told of the receipt although the slices of others cannot be listed', async () => {
+    const { events, list, pass } = world();
+    list.mockRejectedValueOnce(new Error('too busy'));
+    await expect(pass()).rejects.toThrow('too busy');
+    expect(events.map(({ reason }) => reason)).toEqual(['CallsShared']);
+  });
+  it('takes over the slices of the one of its name before it', async () => {
+    const { now, pass } = world();
+    await pass();
+    now.service = { ...now.service!, metadata: { ...now.service!.metadata, uid: 'made-anew' } };
+    expect(await pass()).toHaveProperty('receiptId');
+    expect(await pass()).toHaveProperty('quiet');
+  });
   it('is told once of what is wrong, and again when it comes back', async () => {
     const { now, events, pass } = world();
     const wrong = service('app');

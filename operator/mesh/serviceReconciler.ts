@@ -65,14 +65,13 @@ export class ServiceReconciler implements Reconciler {
     // No slice is emptied before those in its place are there.
     const { faults, receipt } = await journal.carryOut(changes.map((slice) => this.#deedOf(service, slice, present, reason)), 'until one fails');
     for (const fault of faults.values()) throw fault;
+    const receiptId = (await receipt)?.transactionId;
+    if (receiptId) await this.sources.events.record(service, { type: 'Normal', reason: 'CallsShared', note: `${reason} (receipt ${receiptId})`, action: 'ShareCalls' });
     const wrong = [...decision.faults, ...(await this.#others.faultsOf(service))];
     await this.#tell(service, wrong);
     const againMs = decision.againMs ?? (wrong.length > 0 ? TELL_AGAIN_MS : undefined);
     const again = againMs === undefined ? {} : { againMs };
-    if (!receipt) return { quiet: 'its calls go where the chain decided', ...again };
-    const { transactionId } = await receipt;
-    await this.sources.events.record(service, { type: 'Normal', reason: 'CallsShared', note: `${reason} (receipt ${transactionId})`, action: 'ShareCalls' });
-    return { receiptId: transactionId, ...again };
+    return receiptId ? { receiptId, ...again } : { quiet: 'its calls go where the chain decided', ...again };
   }
 
   /** What pods serve, the operator sees itself. */
