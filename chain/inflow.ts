@@ -4,6 +4,8 @@
 const LEAST_BYTES_PER_MS = 500;
 /** A block with its receipts, or a page of a history: some 17 s, which is what a faulty validator can buy with anything. */
 export const LARGE_BYTES = 8 * 1024 * 1024;
+/** Characters of its values, from which on a page of a list of the state ends: f+1 copies of it arrive at once. */
+export const LARGE_PAGE = 1024 * 1024;
 
 /** Calls `late` after `ms`, and the time that the bytes have bought which `arrived` counts by then. Returns what calls that off; it keeps no process alive. */
 export function whenLate(ms: number, arrived: (() => number) | undefined, late: () => void): () => void {

@@ -10,7 +10,7 @@ import type { ClientLogger } from './clientLogger.js';
 import type { Endpoint, EndpointPool } from './endpointPool.js';
 import { UnknownSetError, type KnownSets } from './knownSets.js';
 import type { Timing } from './timing.js';
-import { GONE, Inflow, reasonIn, TransportError } from './transport.js';
+import { GONE, Line, reasonIn, TransportError, type Inflow } from './transport.js';
 
 /** A truthful answer that does not help yet: the validator is behind. Thrown by `read` functions. */
 export class BehindError extends Error {
@@ -41,6 +41,7 @@ const FIRST_BYTE = 3;
 
 export class Validators {
   readonly #hedges = new Gate(HEDGES_AT_ONCE);
+  readonly #line = new Line();
 
   constructor(
     readonly pool: EndpointPool,
@@ -129,7 +130,7 @@ export class Validators {
     const answers: T[] = [];
     const faults: Fault[] = [];
     const done = new AbortController();
-    const inflow = question.isLarge && new Inflow();
+    const inflow = question.isLarge && this.#line.inflow();
     const asked = this.pool.ordered(Date.now()).map((endpoint) =>
       this.askOne(endpoint, question, done.signal, inflow).then(
         (value) => {
@@ -149,7 +150,7 @@ export class Validators {
     const answers: T[] = [];
     const faults: Fault[] = [];
     const done = new AbortController();
-    const inflow = question.isLarge && new Inflow();
+    const inflow = question.isLarge && this.#line.inflow();
     /** Since when a large answer of each is waited for. */
     const open = new Map<Endpoint, number>();
     const waited = (endpoint: Endpoint): void => {

@@ -4,7 +4,7 @@ import type { Timing } from './timing.js';
 
 const SMOOTHING = 0.2;
 const MAX_PAUSE_MS = 10_000;
-/** So one that buys time with anything gets some 3 % of a client's. */
+/** So one that buys time with anything gets some 3 % of a client's; more on a line so narrow that the others keep it waiting, too. */
 const SLOW_TIMES = 32;
 
 /** One validator's API and what was seen of it. */

@@ -34,6 +34,14 @@ it('that block is read, and not from every validator at once', async () => {
   expect(line.carried()).toBeLessThan(3 * LARGE);
 }, 30_000);
 
+it('lists that are read at once share the line, and none is asked for anew', async () => {
+  const prefixes = ['a/', 'b/', 'c/', 'd/', 'e/', 'f/'];
+  network.chain.commit(Object.fromEntries(prefixes.map((prefix) => [`${prefix}1`, 'x'.repeat(LARGE / 6)])));
+  const client = await network.startedClient({ endpoints: line.endpoints, timing: { hedgeMs: 500, requestMs: 700 } });
+  expect((await Promise.all(prefixes.map((prefix) => client.listState(prefix)))).flat()).toHaveLength(prefixes.length);
+  expect(line.carried()).toBeLessThan(3 * LARGE);
+}, 30_000);
+
 it('a validator that buys time with blanks does so once, though it is the quickest in all else', async () => {
   for (let times = 0; times < 5; times++) network.chain.commit();
   const asked: FakeValidator[] = [];

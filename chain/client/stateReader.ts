@@ -2,6 +2,7 @@
 import { sha256Hex } from '../../crypto/hash.js';
 import { canonicalJson } from '../../crypto/canonicalJson.js';
 import { verifyStateProof } from '../../crypto/stateProof.js';
+import { LARGE_PAGE } from '../inflow.js';
 import { stateAnswer, stateListAnswer, type CertifiedHeader, type StateListAnswer } from './answers.js';
 import { BehindError, type Validators } from './askValidators.js';
 import { unverified, type HeaderChain } from './headerChain.js';
@@ -14,8 +15,6 @@ export interface ReadOptions {
 
 /** Entries that a validator proves in well under `hedgeMs`: a page that takes longer is asked of the others too. */
 const PAGE = 250;
-/** Characters of its values, from which on a page may end sooner. */
-const LARGE_PAGE = 1024 * 1024;
 
 /** By key, as of the latest block that proved it. */
 type Found = Map<string, { value: string; height: number }>;

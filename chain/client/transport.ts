@@ -33,11 +33,19 @@ export interface Request {
   /** Of an answer that may be large: its bytes are counted here, and those counted buy it time beyond `timeoutMs`. */
   inflow?: Inflow | undefined;
 }
-/** Of all who were asked the same, for their answers share the line. */
-export class Inflow {
+export interface Inflow {
+  count: (chunk: Buffer) => void;
+  arrived: () => number;
+}
+/** What all large answers to one client share: the bytes of each buy time for all that are waited for. */
+export class Line {
   #bytes = 0;
-  readonly count = (chunk: Buffer): void => void (this.#bytes += chunk.length);
-  readonly arrived = (): number => Math.min(LARGE_BYTES, this.#bytes);
+
+  /** From now on. */
+  inflow(): Inflow {
+    const before = this.#bytes;
+    return { count: (chunk) => void (this.#bytes += chunk.length), arrived: () => Math.min(LARGE_BYTES, this.#bytes - before) };
+  }
 }
 export interface Answer {
   status: number;

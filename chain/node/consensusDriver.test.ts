@@ -229,6 +229,18 @@ describe('ConsensusDriver', () => {
     expect(accused).toMatchObject([{ from: 1, payload: { round: 0 } }]);
   });
 
+  it('says nothing of a proposal whose height is just becoming final', async () => {
+    const effects: Effect<Block>[] = [];
+    const { driver, chain, calls, types } = await start(on('Start', () => effects));
+    const made = chain.build([testReport(network, 'a')], Date.now(), 0);
+    await chain.store.commit({ block: { ...made.block, certificate: testCertificate(network, 1, made.digest), statements: made.execution.statements }, state: made.execution.changes });
+    effects.push({ type: 'ValidateProposal', token: 3, height: 1, round: 0, digest: made.digest, signature: '', block: made.block, prepared: false });
+    const read = vi.spyOn(chain.reader, 'readAsync');
+    driver.start();
+    await vi.waitFor(() => expect(read).toHaveResolved());
+    expect([calls, types()]).toEqual([[], ['Start']]);
+  });
+
   it('commits a synced block once, and a decision for it afterwards does nothing', async () => {
     const { driver, chain, calls, types } = await start(() => []);
     driver.start();

@@ -298,8 +298,9 @@ export class ConsensusDriver {
     this.#startHeight();
   }
 
+  /** Not once the store shows a block of that height, which it does before that is durable: another would be executed on the state after it. */
   #isCurrent(height: number): boolean {
-    return !this.#stopped && this.chain.height + 1 === height;
+    return !this.#stopped && this.chain.height + 1 === height && this.chain.store.height < height;
   }
 
   #remember(executed: ExecutedBlock): void {

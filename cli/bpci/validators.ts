@@ -63,9 +63,10 @@ export function addValidatorsCommand(program: Command, print: Print): void {
     .action(async (file: string, { key }: { key: string }, command: Command) => print(await submit(file, key, at(command))));
 }
 
-async function setsOf(from: string): Promise<ValidatorSetRecord[]> {
-  const { entries } = await ask<{ entries: { value: string }[] }>(from, `/v1/state-list?prefix=${stateKeys.everyValidatorSet}`);
-  return entries.map(({ value }) => JSON.parse(value) as ValidatorSetRecord);
+async function setsOf(from: string, after = ''): Promise<ValidatorSetRecord[]> {
+  const { entries, more } = await ask<{ entries: { key: string; value: string }[]; more: boolean }>(from, `/v1/state-list?prefix=${stateKeys.everyValidatorSet}${after}`);
+  const later = more ? await setsOf(from, `&after=${encodeURIComponent(entries.at(-1)!.key)}`) : [];
+  return [...entries.map(({ value }) => JSON.parse(value) as ValidatorSetRecord), ...later];
 }
 
 function setsText(sets: ValidatorSetRecord[], height: number): string {

@@ -64,6 +64,15 @@ describe('HealthBook', () => {
     }
   });
 
+  it('loses none early in such a pause, while longer leases are not late yet', () => {
+    const book = new HealthBook();
+    for (let now = 0; now < 160_000; now += 4_000) {
+      const long = Array.from({ length: 20 }, (_, node) => [`long${node}`, String(Math.floor((Math.min(now, 108_000) + 3_000 * node) / 60_000)), 240] as const);
+      book.leases([['short', String(Math.floor(Math.min(now, 108_000) / 10_000)), 40], ...long], now);
+      expect(book.of('short', now)).toBe('alive');
+    }
+  });
+
   it('goes by renewals of the lease, whatever their clock says', () => {
     const book = new HealthBook();
     const others = (at: number): [string, string][] => ['b', 'c'].map((name) => [name, `renewed at ${at}`]);

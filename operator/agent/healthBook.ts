@@ -72,7 +72,9 @@ export class HealthBook {
     for (const [name, lease] of renewed) this.#leases.set(name, { at: now, ...lease });
     for (const [name, { at }] of this.#leases) if (!there.has(name) && now - at > FORGOTTEN_MS) this.#leases.delete(name);
     const patienceMs = this.#patience(now);
-    for (const lease of this.#leases.values()) if (ageOf(lease, now) > patienceMs && !this.#isStill(lease.slowness, now)) lease.isOver = true;
+    // Another was written while it was late already: else a pause for all may have begun.
+    const wasPassed = (lease: Lease): boolean => ageOf(lease, this.#renewed) > LEASE_STALE_MS;
+    for (const lease of this.#leases.values()) if (ageOf(lease, now) > patienceMs && wasPassed(lease) && !this.#isStill(lease.slowness, now)) lease.isOver = true;
   }
 
   /** None was renewed for longer than one of this slowness may take. */

@@ -1,4 +1,5 @@
 // GET /v1/state, /v1/state-list, /v1/objects/{hash}: records of the ledger with proofs under the latest certified header.
+import { LARGE_PAGE } from '../../inflow.js';
 import { stateKeys } from '../../types.js';
 import { ApiError } from './apiError.js';
 import type { ApiContext, CertifiedHead } from './context.js';
@@ -6,8 +7,6 @@ import type { LongReads } from './longReads.js';
 import { hashParameter, type Parameter, type Route } from './route.js';
 
 const MAX_ENTRIES = 1_000;
-/** Of the records as they stand in an answer: with their proofs they stay within the 16 MiB that clients take. */
-const MAX_ANSWER_BYTES = 8 * 1024 * 1024;
 
 const keyParameter = (name: string, description: string, required: boolean): Parameter => ({
   name,
@@ -59,12 +58,12 @@ export function stateRoutes(context: ApiContext, longReads: LongReads): Route[] 
       handle: async ({ prefix, after, limit }) => {
         const { header, certificate, tree } = certified(context);
         const found: [key: string, value: string][] = [];
-        let [bytes, more] = [0, false];
+        let [length, more] = [0, false];
         for (const record of store.list(prefix as string, after as string | undefined)) {
-          more = found.length === limit || bytes > MAX_ANSWER_BYTES;
+          more = found.length === limit || length >= LARGE_PAGE;
           if (more) break;
           found.push(record);
-          bytes += Buffer.byteLength(JSON.stringify(record));
+          length += record[1].length;
         }
         return { entries: await longReads.gather(proved(found, tree)), header, certificate, more };
       },

@@ -1,4 +1,5 @@
 // A relay: follows the chain over the validators' HTTP API, checks and executes every block itself, and serves reads; it has no key, no vote, and promises nothing.
+import { setMaxListeners } from 'node:events';
 import { existsSync } from 'node:fs';
 import type { Server } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -102,6 +103,8 @@ export class Relay {
     private readonly hooks: RelayHooks,
   ) {
     this.#pool = new EndpointPool(config.from, DEFAULT_TIMING);
+    // All are asked at once, and Node.js warns of more than ten.
+    setMaxListeners(0, this.#stopped.signal);
   }
 
   /** Throws NodeError; nothing keeps running then. */
@@ -160,7 +163,7 @@ export class Relay {
       directory: incoming,
       above,
       ...patience,
-      sources: this.#pool.endpoints.map((endpoint) => httpSource(endpoint, DEFAULT_TIMING)),
+      sources: this.#pool.endpoints.map((endpoint) => httpSource(endpoint)),
       refused: ({ name }, reason) => this.hooks.logger.warn('a snapshot was refused', { code: 'SnapshotRefused', endpoint: name, reason }),
       stopped: this.#stopped.signal,
     });

@@ -8,6 +8,8 @@ import { wholePart } from './pieces.js';
 
 /** Requests in a row that one peer may leave unanswered. */
 const MAX_FAILURES = 3;
+/** The largest answer takes 8 s at 4 Mbit/s. */
+export const ANSWER_WITHIN_MS = 10_000;
 
 /** One peer. Both reject when it does not deliver; undefined = it has none, or not this one. */
 export interface SnapshotSource {

@@ -1,12 +1,11 @@
 // A peer's snapshots over its HTTP API.
 import type { Endpoint } from '../../client/endpointPool.js';
-import type { Timing } from '../../client/timing.js';
-import type { SnapshotSource } from './fetchSnapshot.js';
+import { ANSWER_WITHIN_MS, type SnapshotSource } from './fetchSnapshot.js';
 
 /** `to`: only the newest of this block or before is of use. */
-export function httpSource({ url, transport }: Endpoint, { callMs }: Timing, to?: number): SnapshotSource {
+export function httpSource({ url, transport }: Endpoint, to?: number): SnapshotSource {
   const get = async (path: string): Promise<unknown> => {
-    const { status, body } = await transport.request({ path, timeoutMs: callMs });
+    const { status, body } = await transport.request({ path, timeoutMs: ANSWER_WITHIN_MS });
     if (status === 200) return body;
     if (status === 404) return undefined;
     throw new Error(`${path} was answered with status ${status}`);

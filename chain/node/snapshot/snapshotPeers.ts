@@ -1,8 +1,6 @@
 // Asks peers for snapshots over their links: a request and its answer are two messages, brought together here.
 import type { PeerMessages } from '../peerMessages.js';
-import type { SnapshotSource } from './fetchSnapshot.js';
-
-const ANSWER_WITHIN_MS = 10_000;
+import { ANSWER_WITHIN_MS, type SnapshotSource } from './fetchSnapshot.js';
 
 export interface AskSnapshot {
   /** False when there is no link. */

@@ -24,7 +24,7 @@ export async function stateBefore(height: number, { genesis, endpoints }: { gene
       directory: path.join(directory, 'incoming'),
       above: 0,
       to,
-      sources: pool.endpoints.map((endpoint) => httpSource(endpoint, DEFAULT_TIMING, to)),
+      sources: pool.endpoints.map((endpoint) => httpSource(endpoint, to)),
       refused: () => undefined,
       stopped: new AbortController().signal,
     });
