@@ -5,10 +5,10 @@ import type { Logger } from 'winston';
 import { API_VERSION } from '../api/labels.js';
 import { backoffMs } from './backoff.js';
 import { describeError } from './describeError.js';
-import type { KubeApi, Query } from './kubeApi.js';
-import { isKubeError, isStatus, KubeError } from './kubeError.js';
+import type { KubeApi } from './kubeApi.js';
+import { isKubeError, isStatus, isUnreadable, KubeError } from './kubeError.js';
 import { keyOf, type KubeList, type KubeObject, type ResourceType } from './kubeObject.js';
-import { pagesOf } from './pagesOf.js';
+import { readableList, unreadableAmong, whyUnread, without, type Listing } from './readableList.js';
 
 export type Change<T> = { type: 'added'; object: T } | { type: 'updated'; object: T; old: T } | { type: 'deleted'; object: T };
 
@@ -17,9 +17,7 @@ export interface InformerMetrics {
   restarts: { inc(labels: { kind: string; cause: string }): void };
 }
 
-export interface InformerOptions<T> {
-  /** labelSelector or fieldSelector. */
-  query?: Query;
+export interface InformerOptions<T> extends Pick<Listing, 'query' | 'skipsUnreadable'> {
   /** Groups objects for byIndex(); undefined leaves an object out. */
   indexBy?: (object: T) => string | undefined;
   /** Keeps metadata.managedFields too: who wrote what, which takes more memory than all else of a pod. */
@@ -33,6 +31,8 @@ interface WatchLine<T> {
 }
 
 const WATCH_SECONDS = 300;
+/** Of a watch that leaves namespaces out: then it is tried whether they can be read again. */
+const UNREAD_SECONDS = 20;
 /** Most API servers send a bookmark every minute. Without a line for so long, it may have stopped, or a load balancer has dropped the watch and kept the connection. */
 const QUIET_MS = 75_000;
 const RETRY = { baseMs: 200, maxMs: 10_000 };
@@ -58,6 +58,7 @@ export class Informer<T extends KubeObject> {
   readonly #objects = new Map<string, T>();
   readonly #index = new Map<string, Map<string, T>>();
   readonly #listeners: ((change: Change<T>) => void)[] = [];
+  readonly #unreadListeners: ((namespace: string) => void)[] = [];
   readonly #abort = new AbortController();
   #tellSynced: () => void = () => undefined;
   readonly #firstSync = new Promise<void>((resolve) => (this.#tellSynced = resolve));
@@ -66,6 +67,7 @@ export class Informer<T extends KubeObject> {
   #running: Promise<void> | undefined;
   #resourceVersion = '';
   #synced = false;
+  #unread: string[] = [];
   #following = false;
   /** Its definition was not found when it was last asked for. */
   #isUndefined = false;
@@ -112,9 +114,19 @@ export class Informer<T extends KubeObject> {
     for (const object of this.#objects.values()) listener({ type: 'added', object });
   }
 
+  /** Undefined unless the copy lacks all objects of the namespace, for one of them cannot be read; then what to do about it. */
+  whyUnread(namespace: string): string | undefined {
+    return this.#unread.includes(namespace) ? whyUnread(this.resource, namespace) : undefined;
+  }
+  /** Told when a namespace is left out from now on, and when it is not any more. */
+  onUnread(listener: (namespace: string) => void): void {
+    this.#unreadListeners.push(listener);
+  }
+
   /** Tells nobody any more; the copy goes on. */
   dropListeners(): void {
     this.#listeners.length = 0;
+    this.#unreadListeners.length = 0;
   }
 
   /** Resolves when the first list is there. */
@@ -161,7 +173,7 @@ export class Informer<T extends KubeObject> {
   async #follow(failures: number): Promise<boolean> {
     const { kind, collection } = this.resource;
     try {
-      if (this.#resourceVersion === '' || (await this.#wentBack())) await this.#list();
+      if (this.#resourceVersion === '' || (await this.#wentBack()) || (await this.#isMoreReadable())) await this.#list();
       await this.#watch();
       this.#failingSince = undefined;
       this.metrics.restarts.inc({ kind, cause: 'ended' });
@@ -188,8 +200,25 @@ export class Informer<T extends KubeObject> {
 
   /** After etcd was restored from a backup, a watch from a version that is still to come would tell nothing until then. */
   async #wentBack(): Promise<boolean> {
-    const { metadata }: KubeList<T> = await this.api.get(this.resource.collection, { ...this.options.query, limit: 1 });
-    return BigInt(metadata.resourceVersion ?? 0) < BigInt(this.#resourceVersion);
+    try {
+      const { metadata }: KubeList<T> = await this.api.get(this.resource.collection, { ...this.#query, limit: 1 });
+      return BigInt(metadata.resourceVersion ?? 0) < BigInt(this.#resourceVersion);
+    } catch (error) {
+      // Only a list finds out whose it is.
+      if (isUnreadable(error)) return true;
+      throw error;
+    }
+  }
+
+  async #isMoreReadable(): Promise<boolean> {
+    return (await unreadableAmong(this.#unread, this.#listing)).length < this.#unread.length;
+  }
+
+  get #listing(): Listing {
+    return { ...this.options, api: this.api, resource: this.resource };
+  }
+  get #query(): Listing['query'] {
+    return without(this.#unread, this.options.query);
   }
 
   #pause(ms: number): Promise<void> {
@@ -207,22 +236,27 @@ export class Informer<T extends KubeObject> {
   }
 
   async #list(): Promise<void> {
-    const [found, began] = [new Map<string, T>(), performance.now()];
-    let version = '';
-    for await (const page of pagesOf<T>(this.api, this.resource.collection, this.options.query)) {
-      for (const item of page.items) {
-        const object = this.#kept({ apiVersion: this.resource.apiVersion, kind: this.resource.kind, ...item });
-        const known = this.#objects.get(keyOf(object));
-        // A second copy of a large cluster may not fit the memory.
-        found.set(keyOf(object), isSame(known, object) ? known! : object);
-      }
-      version = page.metadata.resourceVersion ?? '';
-    }
+    const began = performance.now();
+    const { items, resourceVersion, unread } = await readableList<T>(this.#listing, this.#unread, (item) => {
+      const object = this.#kept({ apiVersion: this.resource.apiVersion, kind: this.resource.kind, ...item });
+      const known = this.#objects.get(keyOf(object));
+      // A second copy of a large cluster may not fit the memory.
+      return isSame(known, object) ? known! : object;
+    });
+    const found = new Map(items.map((object) => [keyOf(object), object]));
+    this.#leaveOut(unread);
     for (const [key, object] of this.#objects) if (found.get(key)?.metadata.uid !== object.metadata.uid) this.#remove(object);
     for (const object of found.values()) this.#put(object);
-    this.#resourceVersion = version;
+    this.#resourceVersion = resourceVersion;
     this.#listedAt = began;
     this.#isSynced();
+  }
+
+  #leaveOut(unread: string[]): void {
+    const [lost, back] = [unread.filter((name) => !this.#unread.includes(name)), this.#unread.filter((name) => !unread.includes(name))];
+    this.#unread = unread;
+    for (const namespace of lost) this.logger.warn(whyUnread(this.resource, namespace), { kind: this.resource.kind, code: 'Unreadable', namespace });
+    for (const namespace of [...lost, ...back]) for (const listener of this.#unreadListeners) listener(namespace);
   }
 
   #kept(object: T): T {
@@ -237,7 +271,7 @@ export class Informer<T extends KubeObject> {
   }
 
   async #watch(): Promise<void> {
-    const query = { ...this.options.query, resourceVersion: this.#resourceVersion, allowWatchBookmarks: true, timeoutSeconds: WATCH_SECONDS };
+    const query = { ...this.#query, resourceVersion: this.#resourceVersion, allowWatchBookmarks: true, timeoutSeconds: this.#unread.length > 0 ? UNREAD_SECONDS : WATCH_SECONDS };
     const quiet = new AbortController();
     const timer = setTimeout(() => quiet.abort(), QUIET_MS);
     const onLine = (line: unknown) => {

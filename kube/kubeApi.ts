@@ -2,6 +2,7 @@
 // Plain JSON, because a pod's spec is hashed as the API server states it: typed clients drop fields that they do not know.
 import type { ClientRequest, IncomingMessage, RequestOptions } from 'node:http';
 import https from 'node:https';
+import { buffer } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseAnswer } from '../api/parseAnswer.js';
 import { readBody } from '../api/readBody.js';
@@ -24,6 +25,8 @@ export interface KubeApi {
   watch(path: string, query: Query, onLine: (line: unknown) => void, signal: AbortSignal, begun?: () => void): Promise<void>;
   /** The wanted lines of a text that may be long, as a kubelet's metrics. */
   lines(path: string, wanted: (line: string) => boolean): Promise<string[]>;
+  /** An answer of another media type than JSON, as it is. */
+  bytes(path: string, query: Query, accept: string): Promise<Buffer>;
   /** Nothing is asked any more: everything rejects with KubeError 'Closed'. What was under way, the API server may still do. */
   close(): void;
 }
@@ -139,7 +142,7 @@ export class HttpsKubeApi implements KubeApi {
   }
 
   /** All but a watch has to be answered, to its end, within TIMEOUT_MS. */
-  async #open(method: string, path: string, content: { type?: string; body?: unknown }, way: Way = {}): Promise<IncomingMessage> {
+  async #open(method: string, path: string, content: { type?: string; body?: unknown; accept?: string }, way: Way = {}): Promise<IncomingMessage> {
     const { signal, agent = this.#agent, sent } = way;
     const body = content.body === undefined ? undefined : Buffer.from(JSON.stringify(content.body));
     const { headers, ...credentials } = await this.#options();
@@ -157,7 +160,7 @@ export class HttpsKubeApi implements KubeApi {
           signal,
           headers: {
             ...(headers as Record<string, string> | undefined),
-            accept: 'application/json',
+            accept: content.accept ?? 'application/json',
             ...(body ? { 'content-type': content.type ?? 'application/json', 'content-length': body.length } : {}),
           },
         },
@@ -272,6 +275,15 @@ export class HttpsKubeApi implements KubeApi {
       throw new KubeError('Unreachable', 0, `GET ${path}: the answer broke off`, { cause });
     }
     return found;
+  }
+
+  async bytes(path: string, query: Query, accept: string): Promise<Buffer> {
+    const answer = await this.#open('GET', pathOn(this.#server, path, query), { accept });
+    // Its Status is of that type, too.
+    if (answer.statusCode !== 200) throw KubeError.fromAnswer(`GET ${path}`, answer.resume().statusCode ?? 0, '');
+    return buffer(answer).catch((cause: unknown) => {
+      throw new KubeError('Unreachable', 0, `GET ${path}: the answer broke off`, { cause });
+    });
   }
 
   close(): void {

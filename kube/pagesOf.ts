@@ -2,7 +2,7 @@
 import type { KubeApi, Query } from './kubeApi.js';
 import type { KubeList } from './kubeObject.js';
 
-const PAGE = 500;
+export const PAGE = 500;
 
 /** All pages are of one moment. Rejects with KubeError. */
 export async function* pagesOf<T>(api: Pick<KubeApi, 'get'>, collection: string, query: Query = {}): AsyncGenerator<KubeList<T>> {

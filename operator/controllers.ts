@@ -200,12 +200,16 @@ export function createControllers(parts: Parts) {
     if (notices.queue.failures(to) === 0) notices.queue.add(to);
   };
   const gate = new NetworkGate({ pass: (namespace) => networks.queue.addAfter(namespace, networkPauseMs(parts.running.countIn(namespace))), wake: (uid) => scheduler.queue.add(uid) });
-  const networkReconciler = new NetworkReconciler({ ...parts, ...informers, namespaceLabels, gate, notices: noticeBook, tell });
+  const keptOpen = (namespace: string) => {
+    for (const { metadata } of parts.running.inNamespace(namespace)) enforcement.queue.add(metadata.uid);
+  };
+  const networkReconciler: NetworkReconciler = new NetworkReconciler({ ...parts, ...informers, namespaceLabels, gate, notices: noticeBook, tell, keptOpen });
   const networks = begin(new Controller(networkReconciler, logger, metrics, { workers: WORKERS.networks }));
+  const allPolicies = [informers.networkPolicies, informers.othersNetworkPolicies];
   const enforcementReconciler = new EnforcementReconciler({
     ...parts,
     namespaceLabels,
-    networkPoliciesOf: (namespace) => [informers.networkPolicies, informers.othersNetworkPolicies].flatMap((policies) => policies.byIndex(namespace)),
+    networkPoliciesOf: (namespace) => (allPolicies.some((some) => some.whyUnread(namespace)) ? undefined : allPolicies.flatMap((some) => some.byIndex(namespace))),
     admittedIn: ({ name, labels }) => {
       namespaceReconciler.remember(name, labels);
       namespaces.queue.add(name);

@@ -31,7 +31,9 @@ export function createInformers(api: KubeApi, logger: Logger, metrics: OperatorM
     made.push(one as unknown as Informer<never>);
     return one;
   };
-  const owned = { query: { labelSelector: LABELS.workload } };
+  // Kinds that tenants write and admission does not read first.
+  const ofTenants = { skipsUnreadable: true };
+  const owned = { ...ofTenants, query: { labelSelector: LABELS.workload } };
   return {
     all: made,
     encClusters: informer<EncCluster>(RESOURCES.EncCluster),
@@ -43,7 +45,7 @@ export function createInformers(api: KubeApi, logger: Logger, metrics: OperatorM
     disputes: informer<Dispute>(RESOURCES.Dispute),
     workloads: informer<Workload>(RESOURCES.Workload),
     namespaces: informer<KubeObject>(RESOURCES.Namespace),
-    limitRanges: informer<KubeObject & LimitRangeLike>(RESOURCES.LimitRange, { indexBy: namespaceOf }),
+    limitRanges: informer<KubeObject & LimitRangeLike>(RESOURCES.LimitRange, { ...ofTenants, indexBy: namespaceOf }),
     nodes: informer<Node>(RESOURCES.Node),
     volumes: informer<PersistentVolume>(RESOURCES.PersistentVolume),
     capacities: informer<StorageCapacity>(RESOURCES.CSIStorageCapacity),
@@ -52,10 +54,10 @@ export function createInformers(api: KubeApi, logger: Logger, metrics: OperatorM
     // All of them: one that came past admission names another scheduler.
     pods: informer<Pod>(RESOURCES.Pod, { indexBy: workloadKeyOf }),
     /** By namespace, those whose calls the chain shares. */
-    services: informer<Service>(RESOURCES.Service, { indexBy: (service) => (isAsking(service) ? service.metadata.namespace : undefined) }),
-    endpointSlices: informer<EndpointSlice>(RESOURCES.EndpointSlice, { query: { labelSelector: OUR_SLICES }, indexBy: serviceOfSlice }),
-    networkPolicies: informer<NetworkPolicy>(RESOURCES.NetworkPolicy, { query: { labelSelector: MANAGED_SELECTOR }, indexBy: namespaceOf }),
-    othersNetworkPolicies: informer<NetworkPolicy>(RESOURCES.NetworkPolicy, { query: { labelSelector: OTHERS_SELECTOR }, indexBy: namespaceOf }),
+    services: informer<Service>(RESOURCES.Service, { ...ofTenants, indexBy: (service) => (isAsking(service) ? service.metadata.namespace : undefined) }),
+    endpointSlices: informer<EndpointSlice>(RESOURCES.EndpointSlice, { ...ofTenants, query: { labelSelector: OUR_SLICES }, indexBy: serviceOfSlice }),
+    networkPolicies: informer<NetworkPolicy>(RESOURCES.NetworkPolicy, { ...ofTenants, query: { labelSelector: MANAGED_SELECTOR }, indexBy: namespaceOf }),
+    othersNetworkPolicies: informer<NetworkPolicy>(RESOURCES.NetworkPolicy, { ...ofTenants, query: { labelSelector: OTHERS_SELECTOR }, indexBy: namespaceOf }),
   };
 }
 export type Informers = ReturnType<typeof createInformers>;

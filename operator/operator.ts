@@ -221,6 +221,7 @@ export class Operator {
     const addWorkloadsIn = (namespace: string | undefined) => {
       for (const workload of workloads.list()) if (workload.metadata.namespace === namespace) this.#controllers.workloads.controller.queue.add(keyOf(workload));
     };
+    for (const children of [deployments, jobs]) children.onUnread(addWorkloadsIn);
     limitRanges.onChange(({ object }) => addWorkloadsIn(object.metadata.namespace));
     namespaces.onChange((change) => {
       const { name, labels } = change.object.metadata;
@@ -235,7 +236,10 @@ export class Operator {
       for (const namespace of this.#running.namespaces()) this.#controllers.networks.queue.add(namespace);
     });
     networkPolicies.onChange(({ object }) => this.#controllers.networks.queue.add(object.metadata.namespace ?? ''));
-    for (const policies of [networkPolicies, othersNetworkPolicies]) policies.onChange(({ object }) => this.#watch.cutPods(object.metadata.namespace ?? ''));
+    for (const policies of [networkPolicies, othersNetworkPolicies]) {
+      policies.onChange(({ object }) => this.#watch.cutPods(object.metadata.namespace ?? ''));
+      policies.onUnread((namespace) => this.#watch.namespace(namespace));
+    }
   }
 
   #followChain(): void {

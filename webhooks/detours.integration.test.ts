@@ -68,6 +68,7 @@ describe('a pod is not filled until there is no room to cut it off', () => {
     ['finalizers', { metadata: { finalizers: names } }],
     ['owners', { metadata: { ownerReferences: [{ apiVersion: 'v1', kind: 'ConfigMap', name: 'x'.repeat(1_200_000), uid: 'u' }] } }],
     ['managed fields', { metadata: { managedFields: [{ manager: 'me', operation: 'Apply', apiVersion: 'v1', time: '2026-01-01T00:00:00Z', fieldsType: 'FieldsV1', fieldsV1 }] } }],
+    ['deep managed fields', { metadata: { managedFields: [{ manager: 'me', operation: 'Apply', apiVersion: 'v1', fieldsType: 'FieldsV1', fieldsV1: JSON.parse(`${'{"f:a":'.repeat(100)}{}${'}'.repeat(100)}`) as object }] } }],
     ['a condition that it leaves to others', { status: { conditions: [{ type: 'example.org/in-service', status: 'True', message: 'x'.repeat(1_200_000) }] } }, '--subresource=status'],
   ])('by %s', async (_name, change, ...flags) => {
     const { name } = await on.admitted({ readinessGates: [{ conditionType: 'example.org/in-service' }] });

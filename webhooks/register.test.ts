@@ -46,7 +46,7 @@ describe('webhookConfigurations', () => {
       expect(namespaceSelector).toEqual(name === 'operator.enc.metanode.io' ? {} : byName('NotIn'));
       expect(objectSelector).toBeUndefined();
       const identities = name === 'status.enc.metanode.io';
-      const limited = ['identity', 'admission', 'status', 'definitions', 'erasure', 'readable', 'operator'].map((part) => `${part}.enc.metanode.io`);
+      const limited = ['identity', 'admission', 'status', 'definitions', 'erasure', 'operator'].map((part) => `${part}.enc.metanode.io`);
       expect(matchConditions === undefined).toBe(!limited.includes(name));
       if (identities) expect(JSON.stringify(matchConditions)).toContain('system:nodes');
       if (name === 'admission.enc.metanode.io')
@@ -63,11 +63,10 @@ describe('webhookConfigurations', () => {
   });
 
   it('name every registered resource and operation once among the validating ones', () => {
-    const askedTwice: Record<string, string[]> = { 'operator.enc.metanode.io': ['pods', 'pods/status'], 'readable.enc.metanode.io': ['deployments', 'jobs'] };
     const validating = configurations
       .find(({ kind }) => kind === 'ValidatingWebhookConfiguration')!
       .webhooks.filter(({ name }) => name !== THERE)
-      .flatMap(({ name, rules }) => rules.filter(({ resources }) => !askedTwice[name]?.includes(resources[0]!)));
+      .flatMap(({ name, rules }) => rules.filter(({ resources }) => name !== 'operator.enc.metanode.io' || !['pods', 'pods/status'].includes(resources[0]!)));
     const asked = validating
       .flatMap(({ apiGroups, resources, operations }) => operations.map((operation) => `${apiGroups[0]}/${resources[0]} ${operation}`))
       .sort();

@@ -125,12 +125,6 @@ const IDENTITY = { matchConditions: [{ name: 'lacks-identity', expression: LACKS
 /** Secrets elsewhere are nobody's business here. */
 const ERASURES = { matchConditions: [{ name: 'personal', expression: `request.namespace == "${PERSONAL_NAMESPACE}"` }] };
 
-/**
- * Protobuf can carry what JSON cannot, and one such object breaks every list of its kind. The API server fails on it when it notes who wrote which
- * field, but skips that for an object without such notes. Then it fails when it puts the question into JSON: any that arrives is allowed.
- */
-const UNTRACKED = { matchConditions: [{ name: 'without-managed-fields', expression: '!has(object.metadata.managedFields)' }] };
-
 /** AKS would have it pass over namespaces with a label that anybody may write, and change it back whenever it is put right. */
 const LEFT_ALONE = { 'admissions.enforcer/disabled': 'true' };
 
@@ -159,7 +153,6 @@ export function webhookConfigurations(reachable: Reachable, known: Known = {}): 
         hook('status', PATHS.validate, askedIn('status'), reachable, { ...elsewhere, matchConditions: [...controlPlane(known), notTheOperators(known)] }),
         hook('erasure', PATHS.validate, askedIn('erasure'), reachable, { ...elsewhere, ...ERASURES }),
         hook('definitions', PATHS.validate, askedIn('definitions'), reachable, { ...elsewhere, ...OWN_DEFINITIONS }),
-        hook('readable', PATHS.validate, registry.filter(({ mayBeUnreadable }) => mayBeUnreadable), reachable, { ...elsewhere, ...UNTRACKED }),
         hook('operator', PATHS.validate, ofOperator, reachable, operators(known)),
         hook('control-plane', PATHS.validate, askedThere, reachable, { namespaceSelector: namespacesBy('In', known), ...there(known) }),
         // A node is drained when something is wrong, and a pod that is deleted is nobody's question either.

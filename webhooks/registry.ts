@@ -30,13 +30,11 @@ export interface Registration {
   /** Of what policies refused. */
   hint?: Hint;
   /** Part of the webhook configuration it is asked in; by default that of its group. */
-  asked?: 'status' | 'definitions' | 'erasure' | 'operator' | 'evictions' | 'readable';
+  asked?: 'status' | 'definitions' | 'erasure' | 'operator' | 'evictions';
   /** Operations that are asked about on the control plane's own ground too, where nobody is held up. */
   askedThere?: Operation[];
   /** Operations of the operator's account that are asked about wherever it writes. */
   askedOfOperator?: Operation[];
-  /** The operator watches it, and tenants could store one that cannot be read: asked about where it has no managed fields (register.ts). */
-  mayBeUnreadable?: true;
 }
 
 const core = (resource: string, operations: Operation[], check: Check, more: Partial<Registration> = {}): Registration => ({
@@ -78,8 +76,7 @@ export const registry: readonly Registration[] = [
   ...[
     ['apps', 'deployments'],
     ['batch', 'jobs'],
-  ].map(([group, resource]) => core(resource!, ['CREATE', 'UPDATE'], checkOperatorsWork, { group: group!, asked: 'operator', mayBeUnreadable: true })),
-  core('networkpolicies', ['CREATE', 'UPDATE'], () => Promise.resolve(null), { group: 'networking.k8s.io', asked: 'readable', mayBeUnreadable: true }),
+  ].map(([group, resource]) => core(resource!, ['CREATE', 'UPDATE'], checkOperatorsWork, { group: group!, asked: 'operator' })),
   core('endpointslices', ['CREATE', 'UPDATE'], checkOperatorsSlices, { group: 'discovery.k8s.io', asked: 'operator' }),
   core('workloads/scale', ['UPDATE'], checkScale, { group: GROUP, version: VERSION }),
   ...KINDS.flatMap((kind): Registration[] => {

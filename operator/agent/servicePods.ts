@@ -23,7 +23,7 @@ export class ServicePods {
 
   constructor(private readonly sources: ServicePodsSources) {
     const { api, logger, metrics, changed } = sources;
-    this.#services = new Informer<Service>(api, RESOURCES.Service, logger, metrics, { indexBy: (service) => (isAsking(service) ? service.metadata.namespace : undefined) });
+    this.#services = new Informer<Service>(api, RESOURCES.Service, logger, metrics, { skipsUnreadable: true, indexBy: (service) => (isAsking(service) ? service.metadata.namespace : undefined) });
     this.#services.onChange(({ object }) => {
       this.#follow(object.metadata.namespace);
       changed();

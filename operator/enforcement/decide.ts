@@ -44,6 +44,8 @@ export interface Seen {
   now: number;
   /** Name of somebody else's NetworkPolicy that would open what a cut closes. */
   openedBy?: string | undefined;
+  /** The NetworkPolicies of its namespace cannot be read. */
+  isBlind?: boolean;
   /** Of a pod that is being moved: how many its ReplicaSet wants, which may have been scaled or rolled out since. */
   wanted?: number | undefined;
 }
@@ -131,9 +133,10 @@ function migrate(seen: Seen): Step {
 }
 
 /** What cannot be cut off goes: no NetworkPolicy reaches a pod on its node's own network, nor takes back what another one allows. */
-function cut({ pod, openedBy }: Seen): Step {
+function cut({ pod, openedBy, isBlind }: Seen): Step {
   if (pod.spec['hostNetwork'] === true) return { do: 'stop', why: 'it is on its node’s own network, where nothing cuts it off' };
   if (openedBy !== undefined) return { do: 'stop', why: `NetworkPolicy ${openedBy} would open again what is cut` };
+  if (isBlind) return { do: 'stop', why: 'a NetworkPolicy of its namespace cannot be read, and may open again what is cut' };
   return isCut(pod) ? nothing('its connections are cut') : { do: 'cut' };
 }
 

@@ -13,6 +13,7 @@ import { stateKeys, type Payloads, type WorkloadRecord } from '../../chain/types
 import { startControlPlane, type ControlPlane } from '../../e2e/cluster/controlPlane.js';
 import { kubectlFor } from '../../e2e/stack/kubectl.js';
 import { writeServiceAccountKubeconfig } from '../../e2e/stack/serviceAccountKubeconfig.js';
+import { createUnreadable } from '../../e2e/testing/unreadable.js';
 import { AgentReconciler } from '../agent/agentReconciler.js';
 import type { NodePlace } from '../agent/config.js';
 import { ownCommitments } from '../agent/ownCommitments.js';
@@ -356,6 +357,29 @@ describe('a pod that is cut off', () => {
     await soon(() => expect(actionsOf('Pod', pod.metadata.name).at(-1)).toContain('for NetworkPolicy allow-all would open again what is cut'));
     await remove(RESOURCES.NetworkPolicy, 'allow-all');
     await admin.delete(RESOURCES.BisoPolicy.path('sealed'));
+  });
+});
+
+describe('objects that the API server cannot put into JSON', () => {
+  it('keep no operator from working, and hide nothing that opens a cut', async () => {
+    await createUnreadable(plane.kubeconfig, 'Service', 'default', 'spoilt');
+    await soon(() => expect(informers!.services.whyUnread('default')).toBeDefined());
+    await runWorkload('hidden');
+    const { name } = (await bringUp('hidden')).metadata;
+    await applyPolicy('blind', 'terminate_connection', { expression: 'pod.labels["enc.metanode.io/workload"] != "hidden"' });
+    await soon(async () => expect((await inPayments<Pod>(RESOURCES.Pod, name)).metadata.labels).toMatchObject({ [RUNTIME_LABELS.cut]: 'true' }));
+
+    // By UTC it is in the year 10000, which the API server writes and cannot read.
+    const managedFields = [{ manager: 'tenant', operation: 'Update', apiVersion: 'networking.k8s.io/v1', time: '9999-12-31T23:59:59-23:00', fieldsType: 'FieldsV1', fieldsV1: { 'f:a': {} } }];
+    await admin.patch(RESOURCES.NetworkPolicy.path('enc-cut', 'payments'), 'application/merge-patch+json', { metadata: { managedFields }, spec: { egress: [{}] } });
+    await soon(async () => expect((await inPayments<NetworkPolicy>(RESOURCES.NetworkPolicy, 'enc-cut')).spec).not.toHaveProperty('egress'));
+
+    await createUnreadable(plane.kubeconfig, 'NetworkPolicy', 'payments', 'spoilt');
+    await soon(() => expect(actionsOf('Pod', name).at(-1)).toContain('for a NetworkPolicy of its namespace cannot be read'));
+    await remove(RESOURCES.NetworkPolicy, 'spoilt');
+    await admin.delete(RESOURCES.BisoPolicy.path('blind'));
+    await informers!.othersNetworkPolicies.catchUp(10_000);
+    await soon(() => expect(informers!.othersNetworkPolicies.whyUnread('payments')).toBeUndefined());
   });
 });
 

@@ -1,6 +1,6 @@
 // Whoever looks after a pod is told what was done to it, whatever becomes of the receipt.
 import { expect, it, vi } from 'vitest';
-import { LABELS } from '../../api/labels.js';
+import { LABELS, RUNTIME_LABELS } from '../../api/labels.js';
 import { ChainError } from '../../chain/client/chainError.js';
 import { payloadShapes } from '../../chain/ledger/payloadShapes.js';
 import { KubeError } from '../../kube/kubeError.js';
@@ -99,6 +99,20 @@ it('what is to be moved is cut off where the API server does not let go of it, a
   // Once: it is tried again, and each time would leave another receipt.
   Object.assign(pod.metadata.labels!, patched[0]);
   await expect(pass()).rejects.toThrow('denied the request');
+});
+
+it('a move that takes too long ends in a cut, although the ReplicaSet was made unreadable', async () => {
+  const get = () => Promise.reject(new KubeError('Http500', 500, 'json: error calling MarshalJSON for type *v1.FieldsV1'));
+  const { pod, pass, record } = stand('app:1', taken, {
+    client: { policySet: () => aPolicySet({ policies: [euOnly] }) },
+    regions: { of: async () => 'US' },
+    api: { get, patch: async () => undefined },
+    cutOff: async () => undefined,
+    now: () => NOON,
+  });
+  Object.assign(pod.metadata, { labels: { [RUNTIME_LABELS.moving]: 'rs' }, ownerReferences: [{ apiVersion: 'apps/v1', kind: 'ReplicaSet', name: 'shop', uid: 'rs' }] });
+  await pass();
+  expect(record).toHaveBeenCalledWith(pod, expect.objectContaining({ reason: 'ConnectionTerminated' }));
 });
 
 it('one pod of a ReplicaSet is moved at a time, though all are judged at once and the copy of the cluster is behind', async () => {

@@ -14,7 +14,7 @@ import type { DecisionBook } from '../ledger/decisionBook.js';
 import type { PassResult, Reconciler } from '../runtime/controller.js';
 import type { EventRecorder } from '../runtime/eventRecorder.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
-import { isKubeError, withoutValues } from '../../kube/kubeError.js';
+import { isKubeError, isUnreadable, withoutValues } from '../../kube/kubeError.js';
 import { RESOURCES, type Pod, type ReplicaSet } from '../../kube/kubeObject.js';
 import type { OperatorMetrics } from '../runtime/metrics.js';
 import type { AdmissionBook } from './admissionBook.js';
@@ -40,8 +40,8 @@ export interface EnforcementSources {
   regions: NodeRegions;
   namespaceLabels: (name: string) => Record<string, string> | undefined;
   dns?: ClusterDns | undefined;
-  /** All in a namespace. */
-  networkPoliciesOf: (namespace: string) => NetworkPolicy[];
+  /** All in a namespace; undefined where one of them cannot be read. */
+  networkPoliciesOf: (namespace: string) => NetworkPolicy[] | undefined;
   /** The namespace had these labels when a pod of it was admitted, and is not enforced any more. */
   admittedIn: (namespace: AdmissionFacts['namespace']) => void;
   /** Somebody opens again and again what is cut there. */
@@ -134,7 +134,10 @@ export class EnforcementReconciler implements Reconciler {
         return running.inNamespace(namespace);
       },
       get openedBy() {
-        return isKeptOpen(namespace) ? CUT_POLICY : openedBy(pod, networkPoliciesOf(namespace), dns);
+        return isKeptOpen(namespace) ? CUT_POLICY : openedBy(pod, networkPoliciesOf(namespace) ?? [], dns);
+      },
+      get isBlind() {
+        return networkPoliciesOf(namespace) === undefined;
       },
     };
     return this.#inTurn(pod, decide(seen));
@@ -149,7 +152,7 @@ export class EnforcementReconciler implements Reconciler {
     return step;
   }
 
-  /** How many pods the ReplicaSet wants that this one is being moved from; undefined of any other pod. */
+  /** How many pods the ReplicaSet wants that this one is being moved from; undefined of any other pod, and where its owner has made it unreadable. */
   async #wantedInPlaceOf({ metadata: { namespace, labels, ownerReferences } }: Pod): Promise<number | undefined> {
     const owner = ownerReferences?.find(({ uid }) => uid === labels?.[RUNTIME_LABELS.moving]);
     if (!owner) return undefined;
@@ -158,6 +161,7 @@ export class EnforcementReconciler implements Reconciler {
       return metadata.uid === owner.uid ? spec.replicas : 0;
     } catch (error) {
       if (isKubeError(error, 'NotFound')) return 0;
+      if (isUnreadable(error)) return undefined;
       throw error;
     }
   }

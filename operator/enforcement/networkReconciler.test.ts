@@ -20,6 +20,7 @@ afterEach(() => void vi.useRealTimers());
 function start(set = aPolicySet(), admitted: Record<string, AdmissionFacts> = {}, remembered = true, policies = new Map<string, NetworkPolicy>()) {
   const notices = new NoticeBook();
   const told: string[] = [];
+  const keptOpen = vi.fn();
   const running = new RunningPods();
   let version = 0;
   /** What the watch has told; the same as `policies` unless a test holds it back. */
@@ -58,11 +59,12 @@ function start(set = aPolicySet(), admitted: Record<string, AdmissionFacts> = {}
     networkPolicies: { get: (key: string) => watched.policies.get(key), byIndex: (namespace: string) => [...watched.policies.values()].filter(({ metadata }) => metadata.namespace === namespace) },
     namespaceLabels: (name: string) => namespaces.get(name),
     now: () => Date.now(),
+    keptOpen,
     notices,
     tell: (to: string) => told.push(to),
   } as unknown as NetworkSources);
   const label = (cut: boolean) => running.put({ metadata: { uid: 'p', name: 'p', namespace: 'payments', labels: cut ? { [RUNTIME_LABELS.cut]: 'true' } : {} }, spec: {} } as unknown as Pod);
-  return { api, reconciler, running, gated, inForce, namespaces, label, policies, watched, notices, told, cuts: () => [...policies.keys()].filter((key) => key === `payments/${CUT_POLICY}`) };
+  return { api, reconciler, running, gated, inForce, namespaces, label, policies, watched, notices, told, keptOpen, cuts: () => [...policies.keys()].filter((key) => key === `payments/${CUT_POLICY}`) };
 }
 
 const runs = (uid: string) => ({ metadata: { uid, name: uid, namespace: 'payments' }, spec: { nodeName: 'eu-1' } }) as unknown as Pod;
@@ -142,6 +144,21 @@ it('counts as open for a while when somebody opens or deletes it again and again
   }
   expect(reconciler.isKeptOpen('payments')).toBe(true);
   expect(reconciler.isKeptOpen('others')).toBe(false);
+});
+
+it.each([
+  ['counts as open when it cannot be written for long', new KubeError('Forbidden', 403, 'exceeded quota'), true],
+  ['so it does when the API server fails on it', new KubeError('Http500', 500, 'exceeded max depth'), true],
+  ['but not while the API server is away', new KubeError('Unreachable', 0, 'no answer'), false],
+])('%s', async (_, fault, isOpen) => {
+  const { api, reconciler, label, keptOpen } = start();
+  label(true);
+  vi.spyOn(api, 'patch').mockRejectedValue(fault);
+  for (let times = 0; times < 5; times++) await expect(reconciler.cutOff('payments')).rejects.toBe(fault);
+  expect(reconciler.isKeptOpen('payments')).toBe(false);
+  vi.advanceTimersByTime(20_000);
+  await expect(reconciler.reconcile('payments')).rejects.toBe(fault);
+  expect([reconciler.isKeptOpen('payments'), keptOpen.mock.calls]).toEqual([isOpen, isOpen ? [['payments']] : []]);
 });
 
 it('counts one edit once, however long the watch takes to tell that it was put right', async () => {

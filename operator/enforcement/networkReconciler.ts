@@ -13,7 +13,7 @@ import type { Informer } from '../../kube/informer.js';
 import type { PassResult, Reconciler } from '../runtime/controller.js';
 import { describeError } from '../../kube/describeError.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
-import { isKubeError, isTooLarge } from '../../kube/kubeError.js';
+import { isDeclined, isKubeError, isStatus, isTooLarge } from '../../kube/kubeError.js';
 import { keyOf, RESOURCES, type Pod } from '../../kube/kubeObject.js';
 import type { OperatorMetrics } from '../runtime/metrics.js';
 import { serverSideApply } from '../../kube/serverSideApply.js';
@@ -45,6 +45,8 @@ export interface NetworkSources {
   notices: NoticeBook;
   /** There is a notice for this recipient. */
   tell: (to: string) => void;
+  /** The cut of the namespace cannot be relied on any more. */
+  keptOpen: (namespace: string) => void;
   /** What time it is for the validators, ms since the epoch. */
   now: () => number;
 }
@@ -163,6 +165,8 @@ const REMEMBERED = 20_000;
 const LONGEST_WAIT_MS = 24 * 60 * 60_000;
 /** Whoever opens a cut more often within a minute keeps it open, however soon it is put right. */
 const REOPENED_AT_MOST = 2;
+/** So does whoever keeps it from being written for so long; if the API server can write nothing for as long, the lease is lost first. */
+const CUT_WITHIN_MS = 20_000;
 /** By then the watch has told of a label that was written, or none was. */
 const LABELLED_WITHIN_MS = 10_000;
 
@@ -176,6 +180,8 @@ export class NetworkReconciler implements Reconciler {
   readonly #uncutting = boundedCache<Promise<unknown>>(REMEMBERED, { ttl: LABELLED_WITHIN_MS });
   /** By namespace, how often its cut was put right since the first time in a minute. */
   readonly #reopened = boundedCache<number>(REMEMBERED, { ttl: 60_000, noUpdateTTL: true });
+  /** By namespace, since when each try to write its cut has failed; ms since the epoch. */
+  readonly #uncuttable = boundedCache<number>(REMEMBERED, { ttl: 60_000 });
   #book: QuestionBook | undefined;
 
   constructor(private readonly sources: NetworkSources) {}
@@ -337,7 +343,7 @@ export class NetworkReconciler implements Reconciler {
     const isMend = before !== undefined && isDeepStrictEqual(before.content, content);
     const has = { metadata: { annotations: { [LIGHTS_ANNOTATION]: content.lights ?? null } }, spec: mergePatch(live?.spec ?? {}, policy.spec) };
     return changeOf(isMend ? 'Mended' : live ? 'Changed' : 'Made', policy, { unlessAt: [before?.version, live?.metadata.resourceVersion].filter((version) => version !== undefined), has }, async () => {
-      const { resourceVersion: version } = (await this.#takeAway(await this.#made(policy, live), policy)).metadata;
+      const { resourceVersion: version } = (await this.#put(policy, live)).metadata;
       // It changed nothing: the watch has yet to tell of what was written last.
       const isSame = this.#applied.get(key)?.version === version;
       this.#applied.set(key, { content, version });
@@ -345,6 +351,27 @@ export class NetworkReconciler implements Reconciler {
       if (isMend && !isSame && name === CUT_POLICY) this.#reopened.set(namespace, (this.#reopened.get(namespace) ?? 0) + 1);
       return !isSame;
     });
+  }
+
+  async #put(policy: NetworkPolicy, live: NetworkPolicy | undefined): Promise<NetworkPolicy> {
+    const { name, namespace = '' } = policy.metadata;
+    try {
+      const written = await this.#takeAway(await this.#made(policy, live), policy);
+      if (name === CUT_POLICY) this.#uncuttable.delete(namespace);
+      return written;
+    } catch (error) {
+      if (name === CUT_POLICY && (isDeclined(error) || isStatus(error, 500))) this.#notCut(namespace);
+      throw error;
+    }
+  }
+
+  /** Whoever is to be cut off may have seen to that, as by filling a quota. */
+  #notCut(namespace: string): void {
+    const since = this.#uncuttable.get(namespace) ?? this.sources.now();
+    this.#uncuttable.set(namespace, since);
+    if (this.sources.now() - since < CUT_WITHIN_MS || this.isKeptOpen(namespace)) return;
+    this.#reopened.set(namespace, Infinity);
+    this.sources.keptOpen(namespace);
   }
 
   /** Of one that is as wanted: who was told of the flows changes nothing about them. */
@@ -360,10 +387,16 @@ export class NetworkReconciler implements Reconciler {
     try {
       return await apply();
     } catch (error) {
-      if (!live || !(isKubeError(error, 'Invalid') || isTooLarge(error))) throw error;
-      await this.#remove(live);
+      if (live && (isKubeError(error, 'Invalid') || isTooLarge(error))) await this.#remove(live);
+      else if (isKubeError(error, 'Http500')) await this.#clear(policy, { annotations: null }).catch(() => Promise.reject(error));
+      else throw error;
       return apply();
     }
+  }
+
+  /** With its managed fields: a time in them that is in the year 10000 by UTC fails every patch that keeps it. */
+  #clear({ metadata: { name, namespace, uid } }: NetworkPolicy, metadata: object): Promise<unknown> {
+    return this.sources.api.patch(RESOURCES.NetworkPolicy.path(name, namespace), 'application/merge-patch+json', { metadata: { uid, managedFields: [{}], ...metadata } });
   }
 
   /** Applying leaves what it does not state to whoever wrote it: rules that somebody added to a cut would open it for good. */
@@ -379,7 +412,7 @@ export class NetworkReconciler implements Reconciler {
     const path = RESOURCES.NetworkPolicy.path(name, namespace);
     try {
       // Held by one it would stay, and open for good what is closed: anybody may have made it, with our label.
-      if (finalizers.length > 0) await this.sources.api.patch(path, 'application/merge-patch+json', { metadata: { uid, finalizers: null } });
+      if (finalizers.length > 0) await this.#clear(policy, { finalizers: null });
       await this.sources.api.delete(path, { preconditions: { uid } });
     } catch (error) {
       if (!isKubeError(error, 'NotFound', 'Conflict')) throw error;

@@ -16,7 +16,7 @@ it.each([
 ])('%s under an agreement, %s', async (decision, _when, time) => {
   const object = sample('Workload');
   object.spec.agreementRefs = ['payments'];
-  const none = { get: () => undefined, byIndex: () => [] };
+  const none = { get: () => undefined, byIndex: () => [], whyUnread: () => undefined };
   const sources = {
     client: { getState: async () => ({ value: undefined }), policySet: () => aPolicySet({ agreements: [anAgreement('payments')] }) },
     namespaces: { get: () => ({ metadata: { labels: { [LABELS.enforced]: 'true' } } }) },
@@ -33,7 +33,7 @@ it.each([
   object.metadata.namespace = 'shop';
   object.spec.template.spec = { containers: [{ name: 'main', image: 'demo:1' }] };
   const policies = [aPolicy('limits', { rules: [aRule({ requirement: { expression: 'pod.containers.all(c, c.memoryLimitBytes > 0)' } })] })];
-  const none = { get: () => undefined, byIndex: () => [] };
+  const none = { get: () => undefined, byIndex: () => [], whyUnread: () => undefined };
   const sources = {
     client: { getState: async () => ({ value: undefined }), policySet: () => aPolicySet({ policies }) },
     namespaces: { get: () => ({ metadata: { labels: { [LABELS.enforced]: 'true' } } }) },
@@ -48,7 +48,7 @@ it('shows the receipts of placements again that its status has, as after a chang
   const shown = { pod: 'web-0', uid: 'u', node: 'eu-1', height: 7, receiptId: 'r' };
   object.status = { decisions: [shown] };
   const client = { getState: async () => ({ value: { targetNode: 'eu-1', height: 7 } }), policySet: () => aPolicySet({}), receiptsFor: vi.fn() };
-  const none = { get: () => undefined, byIndex: () => [] };
+  const none = { get: () => undefined, byIndex: () => [], whyUnread: () => undefined };
   const pods = { byIndex: () => [{ metadata: { name: 'web-0', namespace: 'payments', uid: 'u' }, spec: { nodeName: 'eu-1' } }] };
   const decisions = new DecisionBook(client as unknown as ChainClient, silentLogger());
   const sources = { client, namespaces: none, limitRanges: none, deployments: none, jobs: none, pods, decisions, applied: new AppliedChildren(), now: () => 0 } as unknown as WorkloadSources;
@@ -62,9 +62,14 @@ it('knows how its Job ended when that is gone, and takes no end of a former Work
   object.metadata.uid = 'u';
   const goneJobs = new GoneJobs();
   goneJobs.remember({ ...wantedChild(object), status: { conditions: [{ type: 'Complete', status: 'True' }] } } as Job);
-  const none = { get: () => undefined, byIndex: () => [] };
+  const none = { get: () => undefined, byIndex: () => [], whyUnread: () => undefined };
   const client = { getState: async () => ({ value: undefined }), policySet: () => aPolicySet({}) };
   const sources = { client, namespaces: none, limitRanges: none, jobs: none, pods: none, decisions: { of: () => [] }, goneJobs, now: () => 0 } as unknown as WorkloadSources;
   const endWith = async (uid: string) => (await gather(sources, { ...object, metadata: { ...object.metadata, uid } }, () => undefined)).end?.to;
   expect([await endWith('u'), await endWith('next')]).toEqual(['Completed', undefined]);
+});
+
+it('takes no Deployment for missing in a namespace where they cannot be read', async () => {
+  const sources = { client: { getState: async () => ({}) }, deployments: { whyUnread: () => 'delete the one' } } as unknown as WorkloadSources;
+  await expect(gather(sources, sample('Workload'), () => undefined)).rejects.toMatchObject({ code: 'Unreadable', message: 'delete the one' });
 });

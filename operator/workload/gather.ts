@@ -9,6 +9,7 @@ import type { DecisionBook } from '../ledger/decisionBook.js';
 import { ledgerGeneration } from '../ledger/ledgerGeneration.js';
 import type { Refused } from '../ledger/refusalMemory.js';
 import type { Informer } from '../../kube/informer.js';
+import { KubeError } from '../../kube/kubeError.js';
 import { keyOf, type Deployment, type Job, type KubeObject, type Pod } from '../../kube/kubeObject.js';
 import { endOf, isOwnedBy, type JobEnd } from './child.js';
 import { dataOf, hashOfTemplate } from './podTemplate.js';
@@ -107,7 +108,10 @@ export async function gather(
   const key = keyOf(object);
   const { name, namespace } = object.metadata;
   const { value: record } = await client.getState<WorkloadRecord>(stateKeys.workload(namespace, name), minHeight === undefined ? {} : { minHeight });
-  const child = object.spec.kind === 'Deployment' ? deployments.get(key) : jobs.get(key);
+  const children = object.spec.kind === 'Deployment' ? deployments : jobs;
+  const unread = children.whyUnread(namespace);
+  if (unread !== undefined) throw new KubeError('Unreadable', 0, unread);
+  const child = children.get(key);
   const set = client.policySet();
   const own = pods.byIndex(key);
   return {

@@ -1,4 +1,5 @@
 // Kubernetes stores no object of more than 1.5 MiB: a pod that fills that could not be labelled as cut off, nor be asked to end, and would go on whatever policies say.
+import { bulkErrors } from '../../api/validate/bulkErrors.js';
 import type { Violation } from '../../policy/types.js';
 import { guard } from '../../policy/violation.js';
 import type { AdmissionRequest } from '../admission/review.js';
@@ -7,10 +8,15 @@ import type { CheckContext } from './check.js';
 /** Ordinary ones have some 5 KB. */
 const MOST_BYTES = 2 ** 20;
 const bytesOf = (object: AdmissionRequest['object']): number => (object === null ? 0 : Buffer.byteLength(JSON.stringify(object)));
+/** Only these can be of any depth; of the deepest that can be read here now, a later change could not be. */
+const bulkOf = (object: AdmissionRequest['object']): string | undefined => bulkErrors((object?.metadata as { managedFields?: unknown } | undefined)?.managedFields)[0]?.message;
 
 /** Of one that is larger already, less is always right; and what the operator adds is what room is kept for. */
 export function sizeGuards({ user, object, oldObject }: AdmissionRequest, { operatorUser }: Pick<CheckContext, 'operatorUser'>): Violation[] {
+  if (user === operatorUser) return [];
+  const bulk = bulkOf(object);
+  if (bulk !== undefined && bulkOf(oldObject) === undefined) return [guard('TooLarge', `the pod's metadata.managedFields ${bulk}`, 'leave them out')];
   const bytes = bytesOf(object);
-  if (bytes <= MOST_BYTES || user === operatorUser || bytes <= bytesOf(oldObject)) return [];
+  if (bytes <= MOST_BYTES || bytes <= bytesOf(oldObject)) return [];
   return [guard('TooLarge', `the pod has ${bytes} bytes, and the operator needs room to write into it: at most ${MOST_BYTES} are let in`, 'put long texts, such as those in env or labels, into a ConfigMap')];
 }
