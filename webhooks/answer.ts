@@ -68,8 +68,8 @@ function answerOf({ facts, verdict, receiptId }: Recorded, { warnings: ownWarnin
 
 /** A set that was not the one judged by, as soon as the client has it; validators may also only have been slower. */
 async function otherPolicySet(client: ChainClient, policyHeight: number): Promise<void> {
-  const deadline = Date.now() + RACE_PATIENCE_MS;
-  while (client.policySet().policyHeight === policyHeight && Date.now() < deadline) await sleep(LOOK_EVERY_MS);
+  const deadline = performance.now() + RACE_PATIENCE_MS;
+  while (client.policySet().policyHeight === policyHeight && performance.now() < deadline) await sleep(LOOK_EVERY_MS);
 }
 
 /**

@@ -68,7 +68,7 @@ export class Validators {
 
   /** The first verified answers of `enough` validators. Throws as `ask`. */
   async askSeveral<T>(question: Question<T>, enough: number): Promise<T[]> {
-    const deadline = Date.now() + question.timeoutMs;
+    const deadline = performance.now() + question.timeoutMs;
     let told: Fault[] = [];
     for (let pause = this.timing.retryMs; ; pause = Math.min(MAX_PAUSE_MS, 2 * pause)) {
       if (this.stopped.aborted) throw new ChainError('Stopped', 'the client was stopped');
@@ -77,20 +77,20 @@ export class Validators {
       // The last round may end for want of time; what validators said before that tells more.
       if (told.length === 0 || faults.some(({ kind }) => kind !== 'unreachable')) told = faults;
       const missing = faults.filter(({ kind }) => kind === 'missing' || kind === 'gone').length;
-      if (missing > this.faulty || Date.now() + pause >= deadline) throw this.failure(question, told, enough);
+      if (missing > this.faulty || performance.now() + pause >= deadline) throw this.failure(question, told, enough);
       await sleep(pause);
     }
   }
 
   /** What one validator answers, verified. Its health is kept up to date. */
   async askOne<T>(endpoint: Endpoint, { path, read, timeoutMs }: Question<T>, signal?: AbortSignal, inflow?: Inflow): Promise<T> {
-    const began = Date.now();
+    const began = performance.now();
     try {
       const answer = await endpoint.transport.request({ path, timeoutMs: Math.min(timeoutMs, this.timing.requestMs), signal, inflow });
       if (answer.status === 404) throw new MissingError(reasonIn(answer.body));
       if (answer.status !== 200) throw new TransportError(answer.status === GONE ? 'Gone' : 'BadAnswer', `status ${answer.status}: ${reasonIn(answer.body)}`);
       const value = await this.#readWithSets(endpoint, () => read(answer.body), signal);
-      endpoint.answered(Date.now() - began);
+      endpoint.answered(performance.now() - began);
       return value;
     } catch (error) {
       this.note(endpoint, path, error, signal);
@@ -131,7 +131,7 @@ export class Validators {
     const faults: Fault[] = [];
     const done = new AbortController();
     const inflow = question.isLarge && this.#line.inflow();
-    const asked = this.pool.ordered(Date.now()).map((endpoint) =>
+    const asked = this.pool.ordered(performance.now()).map((endpoint) =>
       this.askOne(endpoint, question, done.signal, inflow).then(
         (value) => {
           answers.push(value);
@@ -146,7 +146,7 @@ export class Validators {
 
   /** Hedged: the next one is asked when one fails, or has not answered for a while. */
   #askOnce<T>(question: Question<T>, deadline: number, enough: number): Promise<{ answers: T[]; faults: Fault[] }> {
-    const order = this.pool.ordered(Date.now(), question.isLarge);
+    const order = this.pool.ordered(performance.now(), question.isLarge);
     const answers: T[] = [];
     const faults: Fault[] = [];
     const done = new AbortController();
@@ -154,7 +154,7 @@ export class Validators {
     /** Since when a large answer of each is waited for. */
     const open = new Map<Endpoint, number>();
     const waited = (endpoint: Endpoint): void => {
-      endpoint.waitedFor(open.get(endpoint) ?? Infinity, Date.now());
+      endpoint.waitedFor(open.get(endpoint) ?? Infinity, performance.now());
       open.delete(endpoint);
     };
     return new Promise((resolve) => {
@@ -176,8 +176,8 @@ export class Validators {
           onward();
           void this.#hedges.through(() => new Promise<void>(askNext));
         });
-        const timeoutMs = Math.max(1, deadline - Date.now());
-        if (inflow) open.set(endpoint, Date.now());
+        const timeoutMs = Math.max(1, Math.ceil(deadline - performance.now()));
+        if (inflow) open.set(endpoint, performance.now());
         this.askOne(endpoint, { ...question, timeoutMs }, done.signal, inflow).then(
           (answer) => {
             waited(endpoint);
@@ -200,7 +200,7 @@ export class Validators {
   note(endpoint: Endpoint, what: string, error: unknown, signal?: AbortSignal): void {
     const { kind, fault } = faultOf(endpoint, error);
     if (kind === 'unverified') {
-      endpoint.lied(Date.now());
+      endpoint.lied(performance.now());
       this.logger.warn('a validator gave an answer that does not verify', {
         code: 'Unverified',
         endpoint: endpoint.url,
@@ -208,7 +208,7 @@ export class Validators {
         fault,
       });
     } else if (kind === 'unreachable' && !signal?.aborted) {
-      endpoint.failed(Date.now());
+      endpoint.failed(performance.now());
       this.logger.debug('a validator did not answer', { code: 'Unreachable', endpoint: endpoint.url, what: what.split('?')[0], fault });
     }
   }

@@ -182,6 +182,22 @@ describe('blocks', () => {
     }
     expect(heights).toEqual(heightsUpTo(5, 2));
   });
+
+  it('come from another validator, also after the clock was set back from when all had failed', async () => {
+    const client = await network.startedClient();
+    const { heights } = collect(client);
+    vi.useFakeTimers({ toFake: ['Date'], now: Date.now() + 3_600_000, shouldAdvanceTime: true });
+    onTestFinished(() => void vi.useRealTimers());
+    for (const validator of network.validators) await validator.stop();
+    await expect(client.getState('a', { timeoutMs: 200 })).rejects.toThrow();
+    vi.useRealTimers();
+    for (const validator of network.validators) validator.requests.length = 0;
+    await Promise.all(network.validators.map((validator) => validator.start()));
+    await expect.poll(() => network.validators.some(isFollowed), { timeout: 10_000 }).toBe(true);
+    await network.validators.find(isFollowed)!.stop();
+    network.chain.commit();
+    await expect.poll(() => [heights.at(-1), network.validators.filter(isFollowed).length > 1], { timeout: 10_000 }).toEqual([network.chain.height, true]);
+  }, 30_000);
 });
 
 it('a validator is distrusted for validators to whom it shows no step, but not when another has shown the step meanwhile', async () => {

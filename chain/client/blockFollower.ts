@@ -86,7 +86,7 @@ export class BlockFollower {
       const before = this.chain.head.height;
       const { steps } = this.chain.sets;
       const known = steps.length;
-      const endpoint = sources.next(Date.now());
+      const endpoint = sources.next(performance.now());
       const abort = new AbortController();
       const followed = (this.#current = { endpoint, abort, arrived: 0 });
       try {
@@ -174,7 +174,7 @@ export class BlockFollower {
 
   #leave(followed: Followed, proved: number): void {
     this.#missed.times += 1;
-    followed.endpoint.lied(Date.now());
+    followed.endpoint.lied(performance.now());
     followed.abort.abort(`it is at block ${this.chain.head.height} while block ${proved} is final`);
   }
 

@@ -12,7 +12,7 @@ export class Endpoint {
   readonly transport: Transport;
   latencyMs = 0;
   failures = 0;
-  /** Asked last until then; ms since the epoch. */
+  /** Asked last until then; ms by performance.now(), as all times here: a clock that is set back would keep the order for as long. */
   avoidedUntil = 0;
   /** The same for large answers alone, of which quick small ones say nothing. */
   slowUntil = 0;

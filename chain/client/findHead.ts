@@ -16,7 +16,7 @@ const MAX_PAUSE_MS = 1_000;
 
 /** Starts the chain at the latest block. With an earlier head, every header since is checked to follow it, where they are few and validators have them. Throws ChainError. */
 export async function startAtLatest(chain: HeaderChain, validators: Validators, timing: Timing, earlier?: CertifiedHeader): Promise<void> {
-  const deadline = Date.now() + timing.startMs;
+  const deadline = performance.now() + timing.startMs;
   // Before one validator's word counts: who does not know that a set has left would take its certificates for later blocks, and for steps to anybody.
   chain.sets.learn(await patiently(validators, timing, deadline, () => vouchedSteps(validators, chain.sets, { timeoutMs: timing.requestMs, graceMs: GRACE_MS })));
   if (earlier) await startAtEarlier(chain, validators, timing, earlier);
@@ -84,7 +84,7 @@ async function patiently<T>(validators: Validators, { retryMs }: Timing, deadlin
       return await ask();
     } catch (error) {
       if (validators.stopped.aborted) throw new ChainError('Stopped', 'the client was stopped');
-      if (!(error instanceof ChainError) || Date.now() + pause >= deadline) throw error;
+      if (!(error instanceof ChainError) || performance.now() + pause >= deadline) throw error;
     }
     await sleep(pause);
   }

@@ -94,7 +94,7 @@ export class Submitter {
     /** By the validators' keys: their places in the set shift when it changes. */
     const acknowledged = new Map<string, Acknowledgement>();
     const refusals: Refusal[] = [];
-    const order = this.validators.pool.ordered(Date.now()).map((endpoint) => this.#senders.get(endpoint)!);
+    const order = this.validators.pool.ordered(performance.now()).map((endpoint) => this.#senders.get(endpoint)!);
     const others = patient ? order.splice(needed) : [];
     const silent = new Map([...this.#senders.values()].map(({ endpoint }) => [endpoint.url, `no answer within ${timeoutMs} ms`]));
     const decided = new AbortController();

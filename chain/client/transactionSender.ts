@@ -49,7 +49,7 @@ export class TransactionSender {
   sendLater({ id, raw }: { id: string; raw: string }, withinMs: number): void {
     if (this.#later.length === MAX_LATER) return;
     this.#later.push({ id, raw, resolve: () => undefined, reject: () => undefined });
-    const due = Date.now() + withinMs;
+    const due = performance.now() + withinMs;
     if (due >= this.#laterDue) return;
     clearTimeout(this.#laterTimer);
     this.#laterDue = due;
@@ -85,13 +85,13 @@ export class TransactionSender {
 
   async #post(batch: Waiting[]): Promise<void> {
     this.#inFlight += 1;
-    const began = Date.now();
+    const began = performance.now();
     try {
       const body = JSON.stringify({ transactions: batch.map(({ raw }) => raw) });
       const answer = await this.endpoint.transport.request({ method: 'POST', path: '/v1/transactions', body, timeoutMs: this.timing.requestMs });
       if (answer.status !== 202) throw new TransportError('BadAnswer', `status ${answer.status}: ${reasonIn(answer.body)}`);
       const { acknowledgements, refusals } = submissionAnswer(answer.body, 'answer');
-      this.endpoint.answered(Date.now() - began);
+      this.endpoint.answered(performance.now() - began);
       deliver(batch, acknowledgements, refusals);
     } catch (error) {
       for (const { reject } of batch) reject(error);

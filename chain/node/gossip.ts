@@ -85,13 +85,13 @@ export class Gossip {
     this.#fresh = [];
     if (ids.length === 0) return;
     this.#announce(ids, this.hooks.proposers());
-    const due = Date.now() + EVERYBODY_AFTER_MS;
+    const due = performance.now() + EVERYBODY_AFTER_MS;
     for (const id of ids) this.#later.push({ id, due });
     this.#laterTimer ??= setTimeout(() => this.#tellOthers(), EVERYBODY_AFTER_MS);
   }
 
   #tellOthers(): void {
-    const now = Date.now();
+    const now = performance.now();
     const first = this.#later.findIndex((one) => one.due > now);
     const due = this.#later.splice(0, first < 0 ? this.#later.length : first);
     const waiting = due.filter(({ id }) => this.hooks.waiting(id) !== undefined).map(({ id }) => id);

@@ -9,7 +9,7 @@ export class Seldom {
   /** Whether to say now what `about` tells apart from other lines. */
   isDue(about: unknown): boolean {
     const key = JSON.stringify(about);
-    const now = Date.now();
+    const now = performance.now();
     for (const [old, at] of this.#told) if (now - at > AGAIN_AFTER_MS) this.#told.delete(old);
     if (this.#told.has(key) || this.#told.size >= MOST_KEPT) return false;
     this.#told.set(key, now);

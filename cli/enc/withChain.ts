@@ -19,7 +19,7 @@ export async function withChain<T>(flags: ChainFlags, use: (chain: OpenChain) =>
   await client.start();
   const { height, timestamp } = client.head();
   if (isStaleAt(timestamp, settings.genesis.consensus.blockTimeMs, Date.now()))
-    remark(`warning: the newest block of --endpoints is ${height}, of ${timeOf(timestamp)}: they are behind, or the chain is halted. What follows is as of then`);
+    remark(`warning: the newest block of --endpoints is ${height}, of ${timeOf(timestamp)}: they are behind, the chain is halted, or this machine's clock is wrong. What follows is as of then`);
   try {
     return await use({ ...settings, client });
   } finally {

@@ -73,8 +73,7 @@ describe('POST /v1/decisions', () => {
     onTestFinished(() => void (faults.length = 0));
     headAgeMs = 62_000;
     expect(await post({ ...flow, record: false })).toMatchObject({ status: 200, body: { allowed: true } });
-    headAgeMs += 1;
-    expect(await post({ ...flow, record: false })).toMatchObject({ status: 503, body: { error: { code: 'StalePolicies' } } });
+    for (headAgeMs of [62_001, -60_001]) expect(await post({ ...flow, record: false })).toMatchObject({ status: 503, body: { error: { code: 'StalePolicies' } } });
     expect(await post(flow)).toMatchObject({ status: 200, body: { recorded: { acknowledgements: 2 } } });
   });
 

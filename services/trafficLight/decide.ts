@@ -33,7 +33,7 @@ export class StalePolicies extends Error {
   override readonly name = 'StalePolicies';
   readonly code = 'StalePolicies';
   constructor() {
-    super('the policies are those of more than a minute ago, and may have changed; see that this program reaches the validators and that its clock is right, or ask with "record": true');
+    super('the last block is more than a minute from this program’s time, so the policies may have changed; see that this program reaches the validators and that its clock is right, or ask with "record": true');
   }
 }
 

@@ -22,12 +22,12 @@ const LET_THE_SCHEDULER = 'let the operator place the pod; kubectl enc explain t
 async function decisionOf(podUid: string, { client, placements }: CheckContext): Promise<CertifiedPlacement | undefined> {
   const seen = await placements.soon(podUid, SOON_MS);
   if (seen) return seen;
-  const deadline = Date.now() + PATIENCE_MS;
+  const deadline = performance.now() + PATIENCE_MS;
   for (;;) {
     const { value } = await client.getState<SchedulingDecision>(stateKeys.decision(podUid));
     // What has ended is over: nobody judged whether the pod may run there now, and its room is others'.
     if (value?.state === 'Failed' || value?.state === 'Completed') return undefined;
-    if (value !== undefined || Date.now() >= deadline) return value;
+    if (value !== undefined || performance.now() >= deadline) return value;
     await new Promise((resolve) => setTimeout(resolve, AGAIN_AFTER_MS));
   }
 }

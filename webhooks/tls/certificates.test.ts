@@ -41,6 +41,12 @@ describe('selfMade', () => {
     expect(new X509Certificate(renewed.certificate).verify(new X509Certificate(renewed.authority).publicKey)).toBe(true);
   });
 
+  it('is valid now, although it was made while the clock was a year ahead', async () => {
+    await selfMade(folder, '127.0.0.1', later(365));
+    const { certificate, authority } = await selfMade(folder, '127.0.0.1', new Date());
+    for (const one of [certificate, authority]) expect(Date.parse(new X509Certificate(one).validFrom)).toBeLessThan(Date.now());
+  });
+
   it('is made anew when its file is damaged', async () => {
     await selfMade(folder, '127.0.0.1', new Date());
     for (const text of ['', '{"certificate":"x"}', 'null']) {

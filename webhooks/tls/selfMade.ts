@@ -12,14 +12,14 @@ const ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };
 const DAY_MS = 86_400_000;
 const AUTHORITY_DAYS = 3_650;
 export const SERVING_DAYS = 90;
-/** Clocks differ: a certificate is valid from a little before it was made. */
-const BACKDATED_MS = 300_000;
+/** Not from when it is made: by a clock that was ahead then, the API server would refuse it until that time, and it is kept for weeks. */
+const VALID_FROM = new Date('2000-01-01T00:00:00Z');
 
 const newKeys = () => webcrypto.subtle.generateKey(ALGORITHM, true, ['sign', 'verify']);
 const serialNumber = () => `01${randomBytes(15).toString('hex')}`;
 const privatePem = async (key: webcrypto.CryptoKey) => x509.PemConverter.encode(await webcrypto.subtle.exportKey('pkcs8', key), 'PRIVATE KEY');
 const validity = (now: Date, days: number) => ({
-  notBefore: new Date(now.getTime() - BACKDATED_MS),
+  notBefore: VALID_FROM,
   notAfter: new Date(now.getTime() + days * DAY_MS),
 });
 

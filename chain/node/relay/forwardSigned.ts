@@ -49,7 +49,7 @@ async function ask({ pool, timeoutMs, reaches }: Forwarding, path: string, heade
   const refusals: Answer[] = [];
   const refusal = (code: number) => refusals.find(({ status }) => status === code);
   const absent = () => refusal(GONE) ?? refusal(404);
-  for (const { transport } of pool.ordered(Date.now())) {
+  for (const { transport } of pool.ordered(performance.now())) {
     // With an answer at hand, one that is silent must not use up the time that the caller waits.
     const answer = await transport.text(path, absent() ? Math.ceil(timeoutMs / 3) : timeoutMs, headers).catch(() => undefined);
     // Node's client takes any three digits for a status; its server throws at some.

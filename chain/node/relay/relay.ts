@@ -234,7 +234,7 @@ export class Relay {
     let sayPruned = 0;
     let pauseMs = DEFAULT_TIMING.retryMs;
     while (!this.#stopped.signal.aborted) {
-      const endpoint = sources.next(Date.now());
+      const endpoint = sources.next(performance.now());
       const before = this.#chain.height;
       try {
         if (this.#aim === undefined) await this.#mustHaveSameGenesis(endpoint);
@@ -249,8 +249,8 @@ export class Relay {
         if (error instanceof NodeError && error.code !== 'BadBlock') return this.hooks.fatal(error);
         const { code = 'Unverified', message } = error as Error & { code?: string };
         this.hooks.logger.warn('leaving a validator', { code, endpoint: endpoint.url, height: this.#chain.height, fault: code === 'Gone' ? DROPPED : message });
-        if (error instanceof TransportError) endpoint.failed(Date.now());
-        else endpoint.lied(Date.now());
+        if (error instanceof TransportError) endpoint.failed(performance.now());
+        else endpoint.lied(performance.now());
         pauseMs = this.#chain.height > before ? DEFAULT_TIMING.retryMs : Math.min(LONGEST_PAUSE_MS, 2 * pauseMs);
       }
       await sleep(pauseMs, undefined, { signal: this.#stopped.signal }).catch(() => undefined);
