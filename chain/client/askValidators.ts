@@ -153,7 +153,11 @@ export class Validators {
     const inflow = question.isLarge && this.#line.inflow();
     /** Since when a large answer of each is waited for. */
     const open = new Map<Endpoint, number>();
+    /** Of these, who has begun: one that is silent gains nothing from the bytes of others. */
+    const sending = new Set<Endpoint>();
+    const arrived = inflow && (() => (sending.size > 0 ? inflow.arrived() : 0));
     const waited = (endpoint: Endpoint): void => {
+      sending.delete(endpoint);
       endpoint.waitedFor(open.get(endpoint) ?? Infinity, performance.now());
       open.delete(endpoint);
     };
@@ -172,13 +176,14 @@ export class Validators {
         callOffHedge?.();
         const endpoint = isOver() ? undefined : order[next++];
         if (!endpoint) return onward();
-        callOffHedge = whenLate(this.timing.hedgeMs + (inflow ? FIRST_BYTE * endpoint.latencyMs : 0), inflow?.arrived, () => {
+        callOffHedge = whenLate(this.timing.hedgeMs + (inflow ? FIRST_BYTE * endpoint.latencyMs : 0), arrived, () => {
           onward();
           void this.#hedges.through(() => new Promise<void>(askNext));
         });
         const timeoutMs = Math.max(1, Math.ceil(deadline - performance.now()));
         if (inflow) open.set(endpoint, performance.now());
-        this.askOne(endpoint, { ...question, timeoutMs }, done.signal, inflow).then(
+        const own = inflow && { ...inflow, count: (chunk: Buffer) => (sending.add(endpoint), inflow.count(chunk)) };
+        this.askOne(endpoint, { ...question, timeoutMs }, done.signal, own).then(
           (answer) => {
             waited(endpoint);
             if (answers.length < enough) answers.push(answer);

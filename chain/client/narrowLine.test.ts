@@ -1,5 +1,6 @@
 // Behind a line that takes longer for a large block than the client waits for a validator.
 import { afterEach, beforeEach, expect, it } from 'vitest';
+import { settlesWithin } from '../../api/settlesWithin.js';
 import type { FakeValidator } from './testing/fakeValidator.js';
 import { narrowLine } from './testing/narrowLine.js';
 import { FakeNetwork } from './testing/network.js';
@@ -51,4 +52,16 @@ it('a validator that buys time with blanks does so once, though it is the quicke
   client.onBlock(({ header }) => heights.push(header.height), 2);
   await expect.poll(() => heights, { timeout: 20_000 }).toEqual([2, 3, 4, 5, 6]);
   expect(asked.filter((validator) => validator === asked[0])).toHaveLength(1);
+}, 30_000);
+
+it('a validator that is silent gains no time from the bytes of another read', async () => {
+  network.chain.commit({ 'large/1': 'x'.repeat(LARGE), 'small/1': 'x' });
+  const asked: FakeValidator[] = [];
+  const client = await network.startedClient({ timing: { hedgeMs: 1_000, requestMs: 20_000 } });
+  for (const validator of network.validators) validator.fault = (path) => (path === '/v1/state-list' && asked.push(validator) === 1 ? 'hang' : undefined);
+  const small = client.listState('small/');
+  await expect.poll(() => asked.length, { timeout: 10_000 }).toBeGreaterThan(1);
+  await client.listState('large/');
+  // These bytes would be worth 12 s.
+  expect(await settlesWithin(small, 8_000)).toBe(true);
 }, 30_000);

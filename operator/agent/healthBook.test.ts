@@ -73,6 +73,15 @@ describe('HealthBook', () => {
     }
   });
 
+  it('finds that most nodes are lost, although those that are left renew less often', () => {
+    const book = new HealthBook();
+    for (let now = 0; now < 400_000; now += 4_000) {
+      const dead = ['a', 'b', 'c'].map((name) => [name, String(Math.floor(Math.min(now, 100_000) / 10_000)), 40] as const);
+      book.leases([...dead, ['x', String(Math.floor(now / 60_000)), 240], ['y', String(Math.floor((now + 30_000) / 60_000)), 240]], now);
+    }
+    expect(['a', 'x'].map((name) => book.of(name, 400_000))).toEqual(['gone', 'alive']);
+  });
+
   it('goes by renewals of the lease, whatever their clock says', () => {
     const book = new HealthBook();
     const others = (at: number): [string, string][] => ['b', 'c'].map((name) => [name, `renewed at ${at}`]);

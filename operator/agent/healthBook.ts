@@ -25,7 +25,7 @@ interface Lease {
   slowness: number;
   /** It was too late, and stays so whatever becomes of the others. */
   isOver?: true;
-  /** It was given its time again after a pause that was long for it, and usual for most. Once, or it would never be over among these. */
+  /** It was given its time again after a pause that was long for it, and usual for who ended it. Once, or it would never be over among these. */
   wasSpared?: true;
 }
 
@@ -68,7 +68,7 @@ export class HealthBook {
     const renewed = [...there].filter(([name, { renewTime }]) => this.#leases.get(name)?.renewTime !== renewTime);
     // While none is renewed it is the cluster that cannot write them, as without etcd's quorum, and the pods of all nodes would be removed. Each has its time again then.
     if (this.#wasAway) this.#beginAnew(now);
-    if (renewed.length > 0) this.#goOn(now);
+    if (renewed.length > 0) this.#goOn(Math.min(...renewed.map(([, { slowness }]) => slowness)), now);
     for (const [name, lease] of renewed) this.#leases.set(name, { at: now, ...lease });
     for (const [name, { at }] of this.#leases) if (!there.has(name) && now - at > FORGOTTEN_MS) this.#leases.delete(name);
     const patienceMs = this.#patience(now);
@@ -82,17 +82,11 @@ export class HealthBook {
     return now - this.#renewed > LEASE_STALE_MS * slowness;
   }
 
-  /** Some were renewed. */
-  #goOn(now: number): void {
-    if (this.#isStill(this.#usualSlowness(), now)) this.#beginAnew(now);
+  /** Some were renewed, none of less `slowness`. Not by that of most: they may be the dead. */
+  #goOn(slowness: number, now: number): void {
+    if (this.#isStill(slowness, now)) this.#beginAnew(now);
     else for (const lease of this.#leases.values()) if (!lease.wasSpared && this.#isStill(lease.slowness, now)) Object.assign(lease, { at: now, wasSpared: true });
     this.#renewed = now;
-  }
-
-  /** The median of the leases that are not over. */
-  #usualSlowness(): number {
-    const all = [...this.#leases.values()].flatMap(({ isOver, slowness }) => (isOver ? [] : [slowness])).sort((a, b) => a - b);
-    return all[Math.floor(all.length / 2)] ?? 1;
   }
 
   #beginAnew(now: number): void {

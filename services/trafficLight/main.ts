@@ -46,7 +46,8 @@ async function run(config: TrafficLightConfig): Promise<void> {
   const isStale = () => isStaleAt(client.policyHead().timestamp, config.genesis.consensus.blockTimeMs, Date.now());
   let ready = false;
   const app = createApp({
-    now: Date.now,
+    // What has expired for the validators has for a clock that is behind.
+    now: () => Math.max(Date.now(), ready ? client.head().timestamp : 0),
     async decide({ request, record }) {
       const recording = record ?? config.pipelineMode === 'real-time';
       const decision = await decide(request, recording, { client, took, isStale });
