@@ -1,5 +1,6 @@
 // The Kubernetes API as plain JSON over one pool of kept connections.
 // Plain JSON, because a pod's spec is hashed as the API server states it: typed clients drop fields that they do not know.
+import { constants } from 'node:buffer';
 import type { ClientRequest, IncomingMessage, RequestOptions } from 'node:http';
 import https from 'node:https';
 import { buffer } from 'node:stream/consumers';
@@ -84,7 +85,7 @@ export function pathOn(server: URL, path: string, query: Query = {}): string {
 const tooLong = (what: string, longest: number, unit = 'characters') => new KubeError('TooLong', 0, `${what} more than ${longest} ${unit}`);
 
 /** Rejects with KubeError 'TooLong'. */
-const readAll = (answer: IncomingMessage, longest = Infinity): Promise<string> => readBody(answer, longest, () => tooLong('the answer has', longest, 'bytes'));
+const readAll = (answer: IncomingMessage, longest = constants.MAX_STRING_LENGTH): Promise<string> => readBody(answer, longest, () => tooLong('the answer has', longest, 'bytes'));
 
 /** Each line as it comes; what no line break has ended yet is none. Rejects with KubeError 'TooLong' after so many characters. */
 export async function eachLine(chunks: AsyncIterable<string>, onLine: (line: string) => void, longest = Infinity): Promise<void> {

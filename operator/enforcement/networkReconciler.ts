@@ -26,6 +26,7 @@ import type { AdmissionBook } from './admissionBook.js';
 import type { ClusterDns } from './clusterDns.js';
 import { NetworkPolicyPending, type NetworkGate, type Written } from './networkGate.js';
 import { answerTo, CUT_POLICY, cutPolicy, flowsPolicyName, labelsAskedFor, LIGHTS_ANNOTATION, nextEnd, nextWindow, NOTICES_ANNOTATION, wantedPolicies, type Answer, type Group, type How, type NetworkPolicy } from './networkPolicies.js';
+import { OpenCuts } from './openCuts.js';
 import { relabelled, withLabels } from './podLabels.js';
 import type { RunningPods } from './runningPods.js';
 
@@ -163,10 +164,6 @@ const noticesOf = ({ metadata }: NetworkPolicy) => metadata.annotations?.[NOTICE
 /** Namespaces go, and nobody tells of their policies one by one. */
 const REMEMBERED = 20_000;
 const LONGEST_WAIT_MS = 24 * 60 * 60_000;
-/** Whoever opens a cut more often within a minute keeps it open, however soon it is put right. */
-const REOPENED_AT_MOST = 2;
-/** So does whoever keeps it from being written for so long; if the API server can write nothing for as long, the lease is lost first. */
-const CUT_WITHIN_MS = 20_000;
 /** By then the watch has told of a label that was written, or none was. */
 const LABELLED_WITHIN_MS = 10_000;
 
@@ -178,10 +175,7 @@ export class NetworkReconciler implements Reconciler {
   readonly #cutting = new Map<string, number>();
   /** By namespace, the removal of its cut, of which the watch may not have told yet. */
   readonly #uncutting = boundedCache<Promise<unknown>>(REMEMBERED, { ttl: LABELLED_WITHIN_MS });
-  /** By namespace, how often its cut was put right since the first time in a minute. */
-  readonly #reopened = boundedCache<number>(REMEMBERED, { ttl: 60_000, noUpdateTTL: true });
-  /** By namespace, since when each try to write its cut has failed; ms since the epoch. */
-  readonly #uncuttable = boundedCache<number>(REMEMBERED, { ttl: 60_000 });
+  readonly #openCuts = new OpenCuts();
   #book: QuestionBook | undefined;
 
   constructor(private readonly sources: NetworkSources) {}
@@ -202,6 +196,7 @@ export class NetworkReconciler implements Reconciler {
     }
     const outcome = await this.sources.journal.carryOut(changes);
     for (const [{ object }, error] of outcome.faults) faults.set(object.name, error);
+    if (!faults.has(CUT_POLICY)) this.#openCuts.settled(namespace, this.sources.now());
     for (const { code } of outcome.done) this.sources.metrics.networkPolicies.inc({ code });
     this.sources.gate.wrote(namespace, set, writtenOf(wanted.asked, faults));
     const again = wanted.nextEnd === undefined ? {} : { againMs: Math.min(LONGEST_WAIT_MS, Math.max(0, wanted.nextEnd - this.sources.now())) };
@@ -232,7 +227,7 @@ export class NetworkReconciler implements Reconciler {
   }
 
   isKeptOpen(namespace: string): boolean {
-    return (this.#reopened.get(namespace) ?? 0) > REOPENED_AT_MOST;
+    return this.#openCuts.isKeptOpen(namespace);
   }
 
   showFailure(): Promise<void> {
@@ -348,30 +343,19 @@ export class NetworkReconciler implements Reconciler {
       const isSame = this.#applied.get(key)?.version === version;
       this.#applied.set(key, { content, version });
       const { name, namespace = '' } = policy.metadata;
-      if (isMend && !isSame && name === CUT_POLICY) this.#reopened.set(namespace, (this.#reopened.get(namespace) ?? 0) + 1);
+      if (isMend && !isSame && name === CUT_POLICY) this.#openCuts.mended(namespace);
       return !isSame;
     });
   }
 
   async #put(policy: NetworkPolicy, live: NetworkPolicy | undefined): Promise<NetworkPolicy> {
-    const { name, namespace = '' } = policy.metadata;
     try {
-      const written = await this.#takeAway(await this.#made(policy, live), policy);
-      if (name === CUT_POLICY) this.#uncuttable.delete(namespace);
-      return written;
+      return await this.#takeAway(await this.#made(policy, live), policy);
     } catch (error) {
-      if (name === CUT_POLICY && (isDeclined(error) || isStatus(error, 500))) this.#notCut(namespace);
+      const { name, namespace = '' } = policy.metadata;
+      if (name === CUT_POLICY && (isDeclined(error) || isStatus(error, 500)) && this.#openCuts.failed(namespace, this.sources.now())) this.sources.keptOpen(namespace);
       throw error;
     }
-  }
-
-  /** Whoever is to be cut off may have seen to that, as by filling a quota. */
-  #notCut(namespace: string): void {
-    const since = this.#uncuttable.get(namespace) ?? this.sources.now();
-    this.#uncuttable.set(namespace, since);
-    if (this.sources.now() - since < CUT_WITHIN_MS || this.isKeptOpen(namespace)) return;
-    this.#reopened.set(namespace, Infinity);
-    this.sources.keptOpen(namespace);
   }
 
   /** Of one that is as wanted: who was told of the flows changes nothing about them. */

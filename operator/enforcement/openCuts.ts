@@ -1,0 +1,39 @@
+// In which namespaces the NetworkPolicy that cuts pods off cannot be relied on: its tenant opens it again and again, or keeps it from being written. Pure: times are given, in ms.
+import { boundedCache } from '../../api/boundedCache.js';
+
+/** Namespaces go, and nobody tells of that here. */
+const REMEMBERED = 20_000;
+/** Whoever opens a cut more often within a minute keeps it open, however soon it is put right. */
+const REOPENED_AT_MOST = 2;
+/** So does whoever keeps it from being written for so long in all, as by filling a quota. If the API server can write nothing for as long, the lease is lost first. */
+const UNWRITTEN = { atMostMs: 20_000, withinMs: 600_000 };
+
+export class OpenCuts {
+  /** How often it was put right since the first time in a minute. */
+  readonly #reopened = boundedCache<number>(REMEMBERED, { ttl: 60_000, noUpdateTTL: true });
+  /** For how long it could not be written before, and since when it cannot be now. */
+  readonly #unwritten = boundedCache<{ ms: number; since?: number | undefined }>(REMEMBERED, { ttl: UNWRITTEN.withinMs, noUpdateTTL: true });
+
+  isKeptOpen(namespace: string): boolean {
+    return (this.#reopened.get(namespace) ?? 0) > REOPENED_AT_MOST;
+  }
+
+  mended(namespace: string): void {
+    this.#reopened.set(namespace, (this.#reopened.get(namespace) ?? 0) + 1);
+  }
+
+  /** The API server did not take it. True when that is once too often. */
+  failed(namespace: string, now: number): boolean {
+    const { ms = 0, since = now } = this.#unwritten.get(namespace) ?? {};
+    this.#unwritten.set(namespace, { ms, since });
+    if (ms + now - since < UNWRITTEN.atMostMs || this.isKeptOpen(namespace)) return false;
+    this.#reopened.set(namespace, Infinity);
+    return true;
+  }
+
+  /** It is as wanted, or none is wanted. */
+  settled(namespace: string, now: number): void {
+    const { ms = 0, since } = this.#unwritten.get(namespace) ?? {};
+    if (since !== undefined) this.#unwritten.set(namespace, { ms: ms + now - since });
+  }
+}
