@@ -1,4 +1,4 @@
-// In which namespaces the NetworkPolicy that cuts pods off cannot be relied on: its tenant opens it again and again, or keeps it from being written. Pure: times are given, in ms.
+// In which namespaces the NetworkPolicy that cuts pods off cannot be relied on: its tenant opens it again and again, or keeps it from being written. Times are in ms; what is counted expires by this process's own clock.
 import { boundedCache } from '../../api/boundedCache.js';
 
 /** Namespaces go, and nobody tells of that here. */
