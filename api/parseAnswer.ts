@@ -5,9 +5,11 @@ const MOST_VALUES = 1_000_000;
 
 const [QUOTE, COMMA, COLON, BRACKET, BACKSLASH, BRACE] = [...'",:[\\{'].map((character) => character.charCodeAt(0));
 
+export class TooManyValues extends SyntaxError {}
+
 /** Throws SyntaxError. A million values can also take a second: who has others waiting allows fewer. */
 export function parseAnswer(text: string, most = MOST_VALUES): unknown {
-  if (text.length > most && hasMoreValues(text, most)) throw new SyntaxError(`it holds more than ${most} values`);
+  if (text.length > most && hasMoreValues(text, most)) throw new TooManyValues(`it holds more than ${most} values`);
   return JSON.parse(text);
 }
 

@@ -8,6 +8,7 @@ import { describeError } from './describeError.js';
 import type { KubeApi } from './kubeApi.js';
 import { isKubeError, isStatus, isUnreadable, KubeError } from './kubeError.js';
 import { keyOf, type KubeList, type KubeObject, type ResourceType } from './kubeObject.js';
+import { LargeObjects, whyLeftOut, type Large, type Rationing } from './largeObjects.js';
 import { readableList, unreadableAmong, whyUnread, without, type Listing } from './readableList.js';
 
 export type Change<T> = { type: 'added'; object: T } | { type: 'updated'; object: T; old: T } | { type: 'deleted'; object: T };
@@ -22,6 +23,10 @@ export interface InformerOptions<T> extends Pick<Listing, 'query' | 'skipsUnread
   indexBy?: (object: T) => string | undefined;
   /** Keeps metadata.managedFields too: who wrote what, which takes more memory than all else of a pod. */
   keepsManagers?: boolean;
+  /** What is kept of an object; it must not throw. */
+  transform?: (object: T) => T;
+  /** Without it, all objects are held however large they are. */
+  rationing?: Rationing<T>;
   random?: () => number;
 }
 
@@ -33,6 +38,8 @@ interface WatchLine<T> {
 const WATCH_SECONDS = 300;
 /** Of a watch that leaves namespaces out: then it is tried whether they can be read again. */
 const UNREAD_SECONDS = 20;
+/** So often it is looked whether there is room for large objects that were left out. */
+const ROOM_MS = 5_000;
 /** Most API servers send a bookmark every minute. Without a line for so long, it may have stopped, or a load balancer has dropped the watch and kept the connection. */
 const QUIET_MS = 75_000;
 const RETRY = { baseMs: 200, maxMs: 10_000 };
@@ -59,6 +66,8 @@ export class Informer<T extends KubeObject> {
   readonly #index = new Map<string, Map<string, T>>();
   readonly #listeners: ((change: Change<T>) => void)[] = [];
   readonly #unreadListeners: ((namespace: string) => void)[] = [];
+  readonly #large: LargeObjects<T> | undefined;
+  #awaitsRoom = false;
   readonly #abort = new AbortController();
   #tellSynced: () => void = () => undefined;
   readonly #firstSync = new Promise<void>((resolve) => (this.#tellSynced = resolve));
@@ -86,7 +95,9 @@ export class Informer<T extends KubeObject> {
     private readonly logger: Pick<Logger, 'warn'>,
     private readonly metrics: InformerMetrics,
     private readonly options: InformerOptions<T> = {},
-  ) {}
+  ) {
+    this.#large = options.rationing && new LargeObjects(options.rationing, (namespace) => this.#lackChanged(namespace));
+  }
 
   get synced(): boolean {
     return this.#synced;
@@ -114,11 +125,17 @@ export class Informer<T extends KubeObject> {
     for (const object of this.#objects.values()) listener({ type: 'added', object });
   }
 
-  /** Undefined unless the copy lacks all objects of the namespace, for one of them cannot be read; then what to do about it. */
+  /** Undefined unless the copy lacks objects of the namespace: all, for one of them cannot be read, or large ones. Then what to do about it. */
   whyUnread(namespace: string): string | undefined {
-    return this.#unread.includes(namespace) ? whyUnread(this.resource, namespace) : undefined;
+    if (this.#unread.includes(namespace)) return whyUnread(this.resource, namespace);
+    const lacking = this.#large?.lackingIn(namespace);
+    return lacking && whyLeftOut(this.resource.kind, lacking);
   }
-  /** Told when a namespace is left out from now on, and when it is not any more. */
+  /** The large objects that it has no room for. */
+  leftOut(): Large[] {
+    return this.#large?.leftOut() ?? [];
+  }
+  /** Told when objects of a namespace are left out from now on, and when they are not any more. */
   onUnread(listener: (namespace: string) => void): void {
     this.#unreadListeners.push(listener);
   }
@@ -155,6 +172,7 @@ export class Informer<T extends KubeObject> {
   async stop(): Promise<void> {
     this.#abort.abort();
     await this.#running;
+    for (const key of this.#large?.keys() ?? []) this.#large?.forget(key);
   }
 
   async #run(): Promise<void> {
@@ -237,16 +255,17 @@ export class Informer<T extends KubeObject> {
 
   async #list(): Promise<void> {
     const began = performance.now();
-    const { items, resourceVersion, unread } = await readableList<T>(this.#listing, this.#unread, (item) => {
+    const { items, resourceVersion, unread } = await readableList(this.#listing, this.#unread, (item: T): [string, T | undefined] => {
       const object = this.#kept({ apiVersion: this.resource.apiVersion, kind: this.resource.kind, ...item });
-      const known = this.#objects.get(keyOf(object));
+      const known = this.#objects.get(keyOf(item));
       // A second copy of a large cluster may not fit the memory.
-      return isSame(known, object) ? known! : object;
+      return [keyOf(item), isSame(known, object) ? known : object];
     });
-    const found = new Map(items.map((object) => [keyOf(object), object]));
+    const found = new Map(items);
     this.#leaveOut(unread);
     for (const [key, object] of this.#objects) if (found.get(key)?.metadata.uid !== object.metadata.uid) this.#remove(object);
-    for (const object of found.values()) this.#put(object);
+    for (const key of this.#large?.keys() ?? []) if (!found.has(key)) this.#large?.forget(key);
+    for (const object of found.values()) if (object) this.#put(object);
     this.#resourceVersion = resourceVersion;
     this.#listedAt = began;
     this.#isSynced();
@@ -259,9 +278,43 @@ export class Informer<T extends KubeObject> {
     for (const namespace of [...lost, ...back]) for (const listener of this.#unreadListeners) listener(namespace);
   }
 
-  #kept(object: T): T {
-    if (!this.options.keepsManagers) delete (object.metadata as { managedFields?: unknown }).managedFields;
-    return object;
+  #lackChanged(namespace: string): void {
+    const lacking = this.#large?.lackingIn(namespace);
+    if (lacking) this.logger.warn(whyLeftOut(this.resource.kind, lacking), { kind: this.resource.kind, code: 'TooLarge', namespace });
+    if (lacking && !this.#awaitsRoom) void this.#awaitRoom(this.#large!);
+    for (const listener of this.#unreadListeners) listener(namespace);
+  }
+
+  /** Reads what was left out when there is room for it. Of a version that is newer by then, the watch tells. */
+  async #awaitRoom(large: LargeObjects<T>): Promise<void> {
+    const { signal } = this.#abort;
+    this.#awaitsRoom = true;
+    do {
+      await sleep(ROOM_MS, undefined, { signal, ref: false }).catch(() => undefined);
+      for (const one of large.leftOut()) {
+        if (signal.aborted || !this.#following || !large.isDue(one)) continue;
+        try {
+          const object = await this.api.get<T>(this.resource.path(one.name, one.namespace));
+          if (this.#following && object.metadata.resourceVersion === one.resourceVersion && large.isDue(one)) this.#take(object);
+        } catch {
+          // It is gone, of which the watch tells; or it is asked for again.
+        }
+      }
+    } while (!signal.aborted && large.leftOut().length > 0);
+    this.#awaitsRoom = false;
+  }
+
+  /** Undefined where it is left out. */
+  #kept(whole: T): T | undefined {
+    if (!this.options.keepsManagers) delete (whole.metadata as { managedFields?: unknown }).managedFields;
+    const object = this.options.transform?.(whole) ?? whole;
+    return this.#large ? this.#large.admit(object, this.#objects.has(keyOf(object))) : object;
+  }
+
+  #take(whole: T): void {
+    const object = this.#kept(whole);
+    if (object) this.#put(object);
+    else this.#remove(whole);
   }
 
   #isSynced(): void {
@@ -312,8 +365,9 @@ export class Informer<T extends KubeObject> {
       );
     this.#resourceVersion = object.metadata.resourceVersion ?? this.#resourceVersion;
     if (type === 'BOOKMARK') return;
-    if (type === 'DELETED') this.#remove(object);
-    else this.#put(this.#kept(object));
+    if (type !== 'DELETED') return this.#take(object);
+    this.#large?.forget(keyOf(object));
+    this.#remove(this.options.transform?.(object) ?? object);
   }
 
   #put(object: T): void {

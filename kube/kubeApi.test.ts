@@ -4,6 +4,7 @@ import https from 'node:https';
 import { createServer, type AddressInfo } from 'node:net';
 import { Readable } from 'node:stream';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { settlesWithin } from '../api/settlesWithin.js';
 import { makeAuthority, makeServing } from '../webhooks/tls/selfMade.js';
 import { eachLine, HttpsKubeApi, pathOn, SILENT_MS, warningsIn } from './kubeApi.js';
 
@@ -175,4 +176,23 @@ it.each([
   const { api, close } = await serverWith((_request, response) => void (++asked <= busy ? response.writeHead(429, headers) : response).end('{"status":201}'));
   onTestFinished(close);
   expect([await api.create('/pods', {}).catch((error: unknown) => error), asked]).toMatchObject([{ status }, tries]);
+});
+
+it('reads two large answers at a time, and small ones meanwhile', async () => {
+  const ends: (() => void)[] = [];
+  const { api, close } = await serverWith(({ url }, response) => {
+    if (url === '/small') return void response.end('1');
+    response.write(`"${'x'.repeat(1_000_000)}`, () => url === '/held' && ends.push(() => response.end('"')));
+    if (url === '/whole') response.end('"');
+  });
+  onTestFinished(close);
+  const held = [api.get('/held'), api.get('/held')];
+  await vi.waitFor(() => expect(ends).toHaveLength(2));
+  for (let round = 0; round < 20; round++) await api.get('/small');
+  const third = api.get<string>('/whole');
+  expect([await settlesWithin(third, 300), await api.get('/small')]).toEqual([false, 1]);
+  ends[0]!();
+  expect(await third).toHaveLength(1_000_000);
+  ends[1]!();
+  await Promise.all(held);
 });

@@ -3,10 +3,10 @@
 import { constants } from 'node:buffer';
 import type { ClientRequest, IncomingMessage, RequestOptions } from 'node:http';
 import https from 'node:https';
-import { buffer } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { Gate } from '../api/gate.js';
 import { parseAnswer } from '../api/parseAnswer.js';
-import { readBody } from '../api/readBody.js';
+import { readBody, readBytes } from '../api/readBody.js';
 import { settlesWithin } from '../api/settlesWithin.js';
 import { KubeError } from './kubeError.js';
 
@@ -16,7 +16,7 @@ export type PatchType =
 
 /** Everything rejects with KubeError: its `code` is the Status reason, or 'Unreachable' when there was no answer. */
 export interface KubeApi {
-  /** `longest`, in bytes: of an answer that is a kubelet's, or whoever else's the API server passes on. Rejects with KubeError 'TooLong' beyond, and with SyntaxError where it holds too many values. */
+  /** `longest`, in bytes: of an answer whose length others choose, as a kubelet's or a page of a list. Rejects with KubeError 'TooLong' beyond, and with SyntaxError where it holds too many values. */
   get<T>(path: string, query?: Query, longest?: number): Promise<T>;
   create<T>(path: string, body: unknown, query?: Query): Promise<T>;
   replace<T>(path: string, body: unknown, query?: Query): Promise<T>;
@@ -26,8 +26,8 @@ export interface KubeApi {
   watch(path: string, query: Query, onLine: (line: unknown) => void, signal: AbortSignal, begun?: () => void): Promise<void>;
   /** The wanted lines of a text that may be long, as a kubelet's metrics. */
   lines(path: string, wanted: (line: string) => boolean): Promise<string[]>;
-  /** An answer of another media type than JSON, as it is. */
-  bytes(path: string, query: Query, accept: string): Promise<Buffer>;
+  /** An answer of another media type than JSON, as it is; `longest` as above. */
+  bytes(path: string, query: Query, accept: string, longest?: number): Promise<Buffer>;
   /** Nothing is asked any more: everything rejects with KubeError 'Closed'. What was under way, the API server may still do. */
   close(): void;
 }
@@ -76,6 +76,9 @@ const MOST_HELD = 16 * 1024 * 1024;
 /** In bytes. */
 const LONGEST_FAULT = 64 * 1024;
 
+/** Longer answers take turns: whoever has a large object could have it read on all connections at once, by as many pods or evictions. */
+const LARGE = { bytes: 256 * 1024, atOnce: 2 };
+
 /** What is asked for; a server may be a path of another one, as https://rancher/k8s/clusters/c-1. */
 export function pathOn(server: URL, path: string, query: Query = {}): string {
   const parameters = Object.entries(query).flatMap(([key, value]) => (value === undefined ? [] : [`${key}=${encodeURIComponent(String(value))}`]));
@@ -120,6 +123,7 @@ export class HttpsKubeApi implements KubeApi {
   #credentialsAt = 0;
   /** Each ends a request, or who waits for it. */
   readonly #underWay = new Set<() => void>();
+  readonly #large = new Gate(LARGE.atOnce);
   #closed = false;
 
   /** `warned` is told what the API server says along with an answer. Throws KubeError 'NotTls'. */
@@ -208,13 +212,28 @@ export class HttpsKubeApi implements KubeApi {
     });
   }
 
+  /** Holds up the answer that is being read, once it turns out to be large, until it is its turn. */
+  #inTurn<T>(answer: IncomingMessage, read: Promise<T>): Promise<T> {
+    let length = 0;
+    const count = (chunk: Buffer) => {
+      if ((length += chunk.length) <= LARGE.bytes) return;
+      answer.off('data', count).pause();
+      void this.#large.through(() => {
+        answer.resume();
+        return read.catch(() => undefined);
+      });
+    };
+    answer.on('data', count);
+    return read;
+  }
+
   async #ask<T>(method: string, path: string, asked: Asked, tries = 1): Promise<T> {
     const { query, longest, ...content } = asked;
     const full = pathOn(this.#server, path, query);
     const answer = await (REPEATABLE.includes(method) ? this.#openRepeatedly(method, full, content) : this.#open(method, full, content));
     let text: string;
     try {
-      text = await readAll(answer, longest);
+      text = await this.#inTurn(answer, readAll(answer, longest));
     } catch (cause) {
       if (cause instanceof KubeError) throw cause;
       throw new KubeError('Unreachable', 0, `${method} ${path}: the answer broke off`, { cause });
@@ -278,11 +297,12 @@ export class HttpsKubeApi implements KubeApi {
     return found;
   }
 
-  async bytes(path: string, query: Query, accept: string): Promise<Buffer> {
+  async bytes(path: string, query: Query, accept: string, longest = Infinity): Promise<Buffer> {
     const answer = await this.#open('GET', pathOn(this.#server, path, query), { accept });
     // Its Status is of that type, too.
     if (answer.statusCode !== 200) throw KubeError.fromAnswer(`GET ${path}`, answer.resume().statusCode ?? 0, '');
-    return buffer(answer).catch((cause: unknown) => {
+    return this.#inTurn(answer, readBytes(answer, longest, () => tooLong('the answer has', longest, 'bytes'))).catch((cause: unknown) => {
+      if (cause instanceof KubeError) throw cause;
       throw new KubeError('Unreachable', 0, `GET ${path}: the answer broke off`, { cause });
     });
   }

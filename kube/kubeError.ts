@@ -1,4 +1,5 @@
 // What the API server answered when it did not do what was asked; `code` is the Status reason, as NotFound or Conflict.
+import { TooManyValues } from '../api/parseAnswer.js';
 
 interface Status {
   reason?: string;
@@ -42,8 +43,10 @@ export function withoutValues(message: string): string {
 export const isStatus = (error: unknown, status: number): boolean => error instanceof KubeError && error.status === status;
 /** etcd takes no object of more than 1.5 MiB, which the API server passes on in etcd's words, as a fault of its own. */
 export const isTooLarge = (error: unknown): boolean => error instanceof KubeError && error.status === 500 && /request is too large|larger than max/.test(error.message);
+/** The answer has more than who asked would take. */
+export const isTooLong = (error: unknown): boolean => error instanceof TooManyValues || isKubeError(error, 'TooLong');
 /** An object cannot be put into JSON. Where a part of the answer was sent already, the API server adds its complaint to that. */
-export const isUnreadable = (error: unknown): boolean => error instanceof SyntaxError || (error instanceof KubeError && error.status === 500 && error.message.includes('error calling MarshalJSON'));
+export const isUnreadable = (error: unknown): boolean => (error instanceof SyntaxError && !isTooLong(error)) || (error instanceof KubeError && error.status === 500 && error.message.includes('error calling MarshalJSON'));
 /** It was not done, and asking again soon will not help. Any other failure may pass, and may have been done all the same. */
 export const isDeclined = (error: unknown): boolean => error instanceof KubeError && error.status >= 400 && error.status < 500 && error.status !== 429;
 export const isKubeError = (error: unknown, ...codes: string[]): error is KubeError => error instanceof KubeError && codes.includes(error.code);

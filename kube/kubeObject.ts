@@ -25,7 +25,7 @@ export interface Allocation {
   allocatedResources?: Record<string, string>;
   resources?: { requests?: Record<string, string> };
 }
-interface ContainerStatus extends Allocation {
+export interface ContainerStatus extends Allocation {
   name: string;
   state?: { waiting?: { reason?: string; message?: string } };
 }

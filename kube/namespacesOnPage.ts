@@ -18,9 +18,9 @@ function fieldsOf(message: Uint8Array, number: number): Uint8Array[] {
   return found;
 }
 
-/** Each once. Rejects with KubeError. */
-export async function namespacesOnPage(api: Pick<KubeApi, 'bytes'>, collection: string, query: Query): Promise<string[]> {
-  const answer = await api.bytes(collection, query, METADATA_LIST);
+/** Each once. Rejects with KubeError, 'TooLong' beyond `longest` bytes. */
+export async function namespacesOnPage(api: Pick<KubeApi, 'bytes'>, collection: string, query: Query, longest?: number): Promise<string[]> {
+  const answer = await api.bytes(collection, query, METADATA_LIST, longest);
   const names = WAY_TO_NAMESPACE.reduce<Uint8Array[]>((messages, number) => messages.flatMap((message) => fieldsOf(message, number)), [answer.subarray(MAGIC_BYTES)]);
   return [...new Set(names.map((name) => Buffer.from(name).toString()))];
 }

@@ -3,7 +3,7 @@ import { Gate } from '../api/gate.js';
 import type { KubeApi, Query } from './kubeApi.js';
 import { isUnreadable } from './kubeError.js';
 import { within, type ResourceType } from './kubeObject.js';
-import { PAGE, pagesOf } from './pagesOf.js';
+import { pagesOf } from './pagesOf.js';
 
 const PROBES_AT_ONCE = 8;
 /** What broke a list may be gone before it is looked for, and back for the next. */
@@ -34,7 +34,7 @@ export async function unreadableAmong(namespaces: readonly string[], { api, reso
   const gate = new Gate(PROBES_AT_ONCE);
   const probe = async (namespace: string): Promise<string[]> => {
     try {
-      for await (const page of pagesOf(api, within(namespace, resource).collection, query)) void page;
+      for await (const page of pagesOf(api, within(namespace, resource).collection, query)) page.items.length = 0;
       return [];
     } catch (error) {
       if (!isUnreadable(error)) throw error;
@@ -45,23 +45,28 @@ export async function unreadableAmong(namespaces: readonly string[], { api, reso
 }
 
 /** `suspects`: namespaces that were left out before. `kept` gets each object as its page comes. Rejects with KubeError, or SyntaxError. */
-export async function readableList<T>(listing: Listing, suspects: readonly string[], kept: (item: T) => T): Promise<ReadableList<T>> {
+export async function readableList<T, Kept = T>(listing: Listing, suspects: readonly string[], kept: (item: T) => Kept): Promise<ReadableList<Kept>> {
   const { api, resource, skipsUnreadable } = listing;
   const unread = await unreadableAmong(suspects, listing);
+  let onFailedPage: string[] = [];
+  // Where these are too much to be read, the page is asked for again with fewer.
+  const get = <Page>(path: string, query: Query = {}, longest?: number) =>
+    api.get<Page>(path, query, longest).catch(async (error: unknown) => {
+      if (skipsUnreadable && isUnreadable(error)) onFailedPage = await (await import('./namespacesOnPage.js')).namespacesOnPage(api, path, query, longest);
+      throw error;
+    });
   for (let inVain = 0; ; ) {
-    const query = without(unread, listing.query);
-    const list: ReadableList<T> = { items: [], resourceVersion: '', unread };
-    let next: string | undefined;
+    const list: ReadableList<Kept> = { items: [], resourceVersion: '', unread };
     try {
-      for await (const { items, metadata } of pagesOf<T>(api, resource.collection, query)) {
-        for (const item of items) list.items.push(kept(item));
-        [next, list.resourceVersion] = [metadata.continue, metadata.resourceVersion ?? ''];
+      for await (const { items, metadata } of pagesOf<T>({ get }, resource.collection, without(unread, listing.query))) {
+        // Emptied, for the page is still referred to while the next is read.
+        for (const item of items.splice(0)) list.items.push(kept(item));
+        list.resourceVersion = metadata.resourceVersion ?? '';
       }
       return list;
     } catch (error) {
       if (!skipsUnreadable || !isUnreadable(error)) throw error;
-      const { namespacesOnPage } = await import('./namespacesOnPage.js');
-      const found = await unreadableAmong(await namespacesOnPage(api, resource.collection, { ...query, limit: PAGE, continue: next }), listing);
+      const found = await unreadableAmong(onFailedPage, listing);
       if (found.length === 0 && ++inVain === TRIES_IN_VAIN) throw error;
       unread.push(...found);
     }

@@ -5,6 +5,8 @@ import { LABELS } from '../api/labels.js';
 import { MANAGED_SELECTOR, OTHERS_SELECTOR, type NetworkPolicy } from './enforcement/networkPolicies.js';
 import { isAsking } from './mesh/askedOf.js';
 import { OUR_SLICES, serviceOfSlice, type EndpointSlice } from './mesh/endpointSlices.js';
+import { podCopy } from './podCopy.js';
+import { Allowance } from '../kube/allowance.js';
 import { Informer } from '../kube/informer.js';
 import type { KubeApi } from '../kube/kubeApi.js';
 import { RESOURCES, type Deployment, type Job, type KubeObject, type Node, type Pod, type Service } from '../kube/kubeObject.js';
@@ -22,7 +24,7 @@ export function workloadKeyOf({ metadata: { namespace, labels } }: KubeObject): 
 
 const namespaceOf = ({ metadata }: KubeObject) => metadata.namespace;
 
-export function createInformers(api: KubeApi, logger: Logger, metrics: OperatorMetrics) {
+export function createInformers(api: KubeApi, logger: Logger, metrics: OperatorMetrics, allowance = new Allowance()) {
   const made: Informer<never>[] = [];
   const informer = <T extends KubeObject>(
     ...[resource, options]: [resource: Informer<T>['resource'], options?: ConstructorParameters<typeof Informer<T>>[4]]
@@ -31,8 +33,10 @@ export function createInformers(api: KubeApi, logger: Logger, metrics: OperatorM
     made.push(one as unknown as Informer<never>);
     return one;
   };
+  metrics.watchLeftAside(() => made.map((one) => [one.resource.kind, one.leftOut().length]));
+  const rationed = { rationing: { allowance } };
   // Kinds that tenants write and admission does not read first.
-  const ofTenants = { skipsUnreadable: true };
+  const ofTenants = { ...rationed, skipsUnreadable: true };
   const owned = { ...ofTenants, query: { labelSelector: LABELS.workload } };
   return {
     all: made,
@@ -43,16 +47,16 @@ export function createInformers(api: KubeApi, logger: Logger, metrics: OperatorM
     policyExceptions: informer<PolicyException>(RESOURCES.PolicyException),
     proposals: informer<Proposal>(RESOURCES.Proposal),
     disputes: informer<Dispute>(RESOURCES.Dispute),
-    workloads: informer<Workload>(RESOURCES.Workload),
+    workloads: informer<Workload>(RESOURCES.Workload, rationed),
     namespaces: informer<KubeObject>(RESOURCES.Namespace),
     limitRanges: informer<KubeObject & LimitRangeLike>(RESOURCES.LimitRange, { ...ofTenants, indexBy: namespaceOf }),
     nodes: informer<Node>(RESOURCES.Node),
     volumes: informer<PersistentVolume>(RESOURCES.PersistentVolume),
-    capacities: informer<StorageCapacity>(RESOURCES.CSIStorageCapacity),
+    capacities: informer<StorageCapacity>(RESOURCES.CSIStorageCapacity, rationed),
     deployments: informer<Deployment>(RESOURCES.Deployment, owned),
     jobs: informer<Job>(RESOURCES.Job, owned),
     // All of them: one that came past admission names another scheduler.
-    pods: informer<Pod>(RESOURCES.Pod, { indexBy: workloadKeyOf }),
+    pods: informer<Pod>(RESOURCES.Pod, { ...podCopy(allowance), indexBy: workloadKeyOf }),
     /** By namespace, those whose calls the chain shares. */
     services: informer<Service>(RESOURCES.Service, { ...ofTenants, indexBy: (service) => (isAsking(service) ? service.metadata.namespace : undefined) }),
     endpointSlices: informer<EndpointSlice>(RESOURCES.EndpointSlice, { ...ofTenants, query: { labelSelector: OUR_SLICES }, indexBy: serviceOfSlice }),

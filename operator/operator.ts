@@ -17,6 +17,7 @@ import { RunningPods } from './enforcement/runningPods.js';
 import { catchUpInformers, type Informers } from './informers.js';
 import { Journal } from './journal/journal.js';
 import { JournalStore, type JournalPlace } from './journal/journalStore.js';
+import { LeftAside } from './leftAside.js';
 import { ChainClock } from './ledger/chainClock.js';
 import { ChainFeed } from './ledger/chainFeed.js';
 import { ChainWriter } from './ledger/chainWriter.js';
@@ -26,6 +27,7 @@ import type { PodBooks } from './ledger/podBooks.js';
 import { reportOf } from './node/decide.js';
 import { heldByOthers } from './node/heldByOthers.js';
 import { LostNodes } from './node/lostNodes.js';
+import { isOutline } from './podCopy.js';
 import { ServiceTable } from './resolver/serviceTable.js';
 import { UsageSampler } from './metering/usageSampler.js';
 import { describeError } from '../kube/describeError.js';
@@ -67,6 +69,7 @@ const GATHER_MS = 5_000;
 function podMatters(old: Pod, pod: Pod): boolean {
   return (
     old.spec.nodeName !== pod.spec.nodeName ||
+    isOutline(old) !== isOutline(pod) ||
     old.status?.phase !== pod.status?.phase ||
     old.metadata.deletionTimestamp !== pod.metadata.deletionTimestamp ||
     !isDeepStrictEqual(old.spec.schedulingGates, pod.spec.schedulingGates) ||
@@ -90,6 +93,7 @@ export class Operator {
   readonly #sampler: UsageSampler;
   readonly #chain: ChainWriter;
   readonly #journal: Journal;
+  readonly #leftAside: LeftAside;
   /** Nodes whose loss is being declared. */
   readonly #declaring = new Set<string>();
   #firstSweeps: NodeJS.Timeout[] = [];
@@ -107,6 +111,7 @@ export class Operator {
     const chain = (this.#chain = new ChainWriter(client, metrics));
     const journal = (this.#journal = new Journal({ api, client, chain, logger, store: options.journal && new JournalStore(api, logger, options.journal) }));
     const events = new EventRecorder(api, logger, identity);
+    this.#leftAside = new LeftAside([informers.workloads, informers.services], events);
     const pod = (uid: string) => this.#running.get(uid);
     const { now } = new ChainClock(client);
     const regions = (this.#regions = new NodeRegions(client));
@@ -174,7 +179,10 @@ export class Operator {
       void this.#journal.resume();
       this.#watch.everything();
     }, SWEEP_MS);
-    this.#listening = setInterval(() => this.#declareSilent(), SILENCE_MS);
+    this.#listening = setInterval(() => {
+      this.#declareSilent();
+      this.#leftAside.tell();
+    }, SILENCE_MS);
   }
 
   get isUnanswered(): boolean {

@@ -1,19 +1,30 @@
 // Objects that a request does not carry: those that it only names, and the LimitRanges of its namespace.
 import type { KubeApi } from '../kube/kubeApi.js';
+import { isTooLong } from '../kube/kubeError.js';
 import { RESOURCES, within, type KubeList } from '../kube/kubeObject.js';
 import type { LimitRangeLike } from '../policy/pod/limitRanges.js';
 import type { KubeObject } from './admission/review.js';
 import type { CheckContext } from './checks/check.js';
 import { orNothing } from './ownObjects.js';
 
+/** Of all in a namespace, as JSON. Beyond, a template is judged without them; its pods never are. */
+const LIMIT_RANGE_BYTES = 256 * 1024;
+
+/** A pod may have megabytes, and many requests may wait for validators with it. */
+const whoAndWhere = ({ metadata: { uid = '', labels = {} } = {}, spec }: KubeObject): KubeObject => ({ metadata: { uid, labels }, spec: { nodeName: spec?.['nodeName'] } });
+
 /** Asked live: another of the same name may have come since. */
 export function liveObjects(api: KubeApi): Pick<CheckContext, 'pod' | 'workload' | 'service' | 'limitRanges'> {
   const live = (kind: 'Pod' | 'Workload' | 'Service', namespace: string, name: string) =>
     orNothing(404, api.get<KubeObject>(RESOURCES[kind].path(name, namespace)));
   return {
-    pod: (namespace, name) => live('Pod', namespace, name),
+    pod: (namespace, name) => live('Pod', namespace, name).then((pod) => pod && whoAndWhere(pod)),
     workload: (namespace, name) => live('Workload', namespace, name),
     service: (namespace, name) => live('Service', namespace, name),
-    limitRanges: async (namespace) => (await api.get<KubeList<LimitRangeLike>>(within(namespace, RESOURCES.LimitRange).collection)).items,
+    limitRanges: (namespace) =>
+      api.get<KubeList<LimitRangeLike>>(within(namespace, RESOURCES.LimitRange).collection, {}, LIMIT_RANGE_BYTES).then(
+        ({ items }) => items,
+        (error: unknown) => (isTooLong(error) ? [] : Promise.reject(error)),
+      ),
   };
 }

@@ -174,7 +174,7 @@ class VerifyingChainClient implements ChainClient {
     return this.#state.get<T>(key, { minHeight, timeoutMs });
   }
 
-  async listState<T>(prefix: string, isWanted?: (value: T) => boolean): Promise<{ key: string; value: T }[]> {
+  async listState<T>(prefix: string, isWanted?: (value: T, key: string) => boolean): Promise<{ key: string; value: T }[]> {
     this.#mustRun();
     return this.#state.list<T>(prefix, { timeoutMs: this.#timing.callMs }, isWanted);
   }

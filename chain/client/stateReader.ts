@@ -55,7 +55,7 @@ export class VerifyingStateReader {
   async list<T>(
     prefix: string,
     { minHeight = 0, timeoutMs }: ReadOptions,
-    isWanted: (value: T) => boolean = () => true,
+    isWanted: (value: T, key: string) => boolean = () => true,
   ): Promise<{ key: string; value: T }[]> {
     const floor = this.#floor(minHeight);
     const listed: { key: string; value: T }[] = [];
@@ -71,7 +71,7 @@ export class VerifyingStateReader {
       for (const key of [...found.keys()].toSorted()) {
         if (after !== undefined && key > after) break;
         const value = JSON.parse(found.get(key)!.value) as T;
-        if (isWanted(value)) listed.push({ key, value });
+        if (isWanted(value, key)) listed.push({ key, value });
       }
     } while (after !== undefined);
     return listed;

@@ -59,7 +59,7 @@ export interface ChainClient {
   /** Reads one state record with its proof; `minHeight` waits until a header at least that high proves it. */
   getState<T>(key: string, options?: { minHeight?: number; timeoutMs?: number }): Promise<VerifiedState<T>>;
   /** Keys under a prefix with values. Each value is proved; f+1 validators (or all that were configured) are asked, so that none is left out. Those that are not wanted take no memory. */
-  listState<T>(prefix: string, isWanted?: (value: T) => boolean): Promise<{ key: string; value: T }[]>;
+  listState<T>(prefix: string, isWanted?: (value: T, key: string) => boolean): Promise<{ key: string; value: T }[]>;
   /** The verified policy set in force at the verified head, kept up to date from blocks; synchronous once started. */
   policySet(): PolicySet;
   /** Each new policy set, once `policySet` returns it: it is read after the block that made it. Returns the unsubscribe function. */

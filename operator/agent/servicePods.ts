@@ -1,6 +1,8 @@
 // Which pods serve the Services whose calls the chain shares: watches Services, and pods in the namespaces of those alone.
 import { askedOf, isAsking, MOST_ENDPOINTS } from '../mesh/askedOf.js';
 import { isPausing, podEndpoints } from '../mesh/podEndpoints.js';
+import { podCopy } from '../podCopy.js';
+import { Allowance } from '../../kube/allowance.js';
 import { Informer } from '../../kube/informer.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
 import { RESOURCES, within, type Pod, type Service } from '../../kube/kubeObject.js';
@@ -18,12 +20,13 @@ export interface ServicePodsSources {
 
 export class ServicePods {
   readonly #services: Informer<Service>;
+  readonly #allowance = new Allowance();
   /** By namespace. */
   readonly #pods = new Map<string, Informer<Pod>>();
 
   constructor(private readonly sources: ServicePodsSources) {
     const { api, logger, metrics, changed } = sources;
-    this.#services = new Informer<Service>(api, RESOURCES.Service, logger, metrics, { skipsUnreadable: true, indexBy: (service) => (isAsking(service) ? service.metadata.namespace : undefined) });
+    this.#services = new Informer<Service>(api, RESOURCES.Service, logger, metrics, { skipsUnreadable: true, rationing: { allowance: this.#allowance }, indexBy: (service) => (isAsking(service) ? service.metadata.namespace : undefined) });
     this.#services.onChange(({ object }) => {
       this.#follow(object.metadata.namespace);
       changed();
@@ -62,7 +65,7 @@ export class ServicePods {
       return;
     }
     const { api, logger, metrics, changed } = this.sources;
-    const made = new Informer<Pod>(api, within(namespace, RESOURCES.Pod), logger, metrics);
+    const made = new Informer<Pod>(api, within(namespace, RESOURCES.Pod), logger, metrics, podCopy(this.#allowance));
     this.#pods.set(namespace, made);
     made.onChange(changed);
     void made.start().then(changed);

@@ -1,5 +1,5 @@
 // What pods were admitted with is known from the blocks, for as long as they are there.
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import type { TransactionType } from '../../chain/types.js';
 import { someFacts } from '../../policy/testing/builders.js';
 import { AdmissionBook } from './admissionBook.js';
@@ -15,5 +15,23 @@ it('forgets a pod that is released: whoever makes and deletes large ones all day
   book.note(block('placement.transition', { podUid: uid, to: 'Released' }, { outcome: 'refused', code: 'NotPermitted' }));
   expect(book.known(uid)).toEqual(facts);
   book.note(block('placement.transition', { podUid: uid, to: 'Released' }, { outcome: 'applied', code: 'Released' }));
+  expect(book.known(uid)).toBeUndefined();
+});
+
+it('reads what a large pod was admitted with only when it is asked for, and then keeps it', async () => {
+  const facts = someFacts();
+  facts.pod!.tolerations = Array.from({ length: 1_000 }, () => ({ operator: 'Exists' }));
+  const { uid } = facts.object;
+  const getState = vi.fn(() => Promise.resolve({ value: { facts }, height: 1 }));
+  const book = new AdmissionBook({ getState: getState as never, listState: () => Promise.reject(new Error('unused')) });
+  const admit = () => book.note(block('admission.verdict', { facts }, { outcome: 'allowed', code: 'Admitted' }));
+  admit();
+  expect([...book.all()]).toEqual([{ ...facts, pod: null }]);
+  expect([await book.of(uid), await book.of(uid), book.known(uid), getState.mock.calls.length]).toEqual([facts, facts, facts, 1]);
+
+  admit();
+  const late = book.of(uid);
+  book.note(block('placement.transition', { podUid: uid, to: 'Released' }, { outcome: 'applied', code: 'Released' }));
+  await late;
   expect(book.known(uid)).toBeUndefined();
 });

@@ -3,6 +3,7 @@ import { RUNTIME_LABELS } from '../../api/labels.js';
 import { isReady, type Pod } from '../../kube/kubeObject.js';
 import { byText } from '../../policy/compiledPolicySet.js';
 import type { PodSpecLike } from '../../policy/pod/podLike.js';
+import { annotationBytesOf, bytesOfAnnotations } from '../podCopy.js';
 import { isOver, stays } from '../scheduler/decide.js';
 import type { Judgement } from './judge.js';
 
@@ -103,8 +104,7 @@ function unreplaced(seen: Seen, own: readonly Pod[]): Step {
 
 /** Kubernetes takes no more bytes of annotations: whoever fills them would keep his pod from being moved. */
 const MOST_ANNOTATED = 256 * 1024;
-const hasRoomFor = (more: Record<string, string>, { metadata: { annotations = {} } }: Pod): boolean =>
-  Object.entries({ ...annotations, ...more }).reduce((sum, [key, value]) => sum + Buffer.byteLength(key + value), 0) <= MOST_ANNOTATED;
+const hasRoomFor = (more: Record<string, string>, pod: Pod): boolean => annotationBytesOf(pod) + bytesOfAnnotations(more) <= MOST_ANNOTATED;
 
 /** Only when those in the place of the others have their nodes and all the rest serve: where a quota or the nodes have room for one more, one is moved at a time. */
 function mayJoin({ own, underWay }: ReturnType<typeof podsOf>): boolean {

@@ -1,159 +1,18 @@
 // What runs is held to what policy says now, on a real API server with its controllers: moved, cut off, removed, each with its receipt and report.
-import path from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
-import type { BisoPolicy, EncCluster, TrafficRule, Workload } from '../../api/index.js';
+import type { EncCluster, TrafficRule } from '../../api/index.js';
 import { RUNTIME_LABELS } from '../../api/labels.js';
 import { sample } from '../../api/testing/samples.js';
-import { createNodeKey } from '../../chain/client/keyFile.js';
-import { journalSignatures } from '../../chain/client/journalSignatures.js';
-import { TestChain } from '../../chain/ledger/testing/testChain.js';
-import { keyOf } from '../../chain/ledger/testing/testGenesis.js';
-import { stateKeys, type Payloads, type WorkloadRecord } from '../../chain/types.js';
-import { startControlPlane, type ControlPlane } from '../../e2e/cluster/controlPlane.js';
-import { kubectlFor } from '../../e2e/stack/kubectl.js';
-import { writeServiceAccountKubeconfig } from '../../e2e/stack/serviceAccountKubeconfig.js';
+import type { Payloads } from '../../chain/types.js';
 import { createUnreadable } from '../../e2e/testing/unreadable.js';
-import { AgentReconciler } from '../agent/agentReconciler.js';
-import type { NodePlace } from '../agent/config.js';
-import { ownCommitments } from '../agent/ownCommitments.js';
-import { ChainWriter } from '../ledger/chainWriter.js';
-import { createInformers, stopInformers, type Informers } from '../informers.js';
-import { PodBooks } from '../ledger/podBooks.js';
-import { Operator } from '../operator.js';
-import { EventRecorder } from '../runtime/eventRecorder.js';
-import type { KubeApi } from '../../kube/kubeApi.js';
-import { kubeApiFromFile } from '../../kube/kubeApiFromFile.js';
-import { isKubeError } from '../../kube/kubeError.js';
-import { RESOURCES, type KubeObject, type Node, type Pod, type ResourceType } from '../../kube/kubeObject.js';
-import { createMetrics } from '../runtime/metrics.js';
-import { honestVerdict } from '../testing/honestVerdict.js';
-import { MemoryChain } from '../testing/memoryChain.js';
-import { silentLogger } from '../testing/silentLogger.js';
+import { stopInformers } from '../informers.js';
+import { RESOURCES, type KubeObject, type Pod, type ResourceType } from '../../kube/kubeObject.js';
+import { actionsOf, admin, admit, allowance, applyPolicy, bound, bringUp, client, create, gone, informers, inPayments, joinNode, lead, letIn, operator, own, plane, podsOf, remove, reports, runWorkload, setUp, soon, start, tearDown } from '../../e2e/testing/enforcedCluster.js';
 import type { NetworkPolicy } from './networkPolicies.js';
 import type { PolicyReport } from './policyReport.js';
 
-const checkout = fileURLToPath(new URL('../..', import.meta.url));
-let plane: ControlPlane;
-let admin: KubeApi;
-let own: KubeApi;
-let operator: Operator;
-let informers: Informers | undefined;
-const ledger = new TestChain();
-const client = new MemoryChain(ledger);
-const soon = <T>(what: () => Promise<T> | T) => vi.waitFor(what, { timeout: 30_000, interval: 50 });
-
-const inPayments = <T extends KubeObject>({ path: where }: ResourceType, name: string) => admin.get<T>(where(name, 'payments'));
-const gone = (resource: ResourceType, name: string) =>
-  soon(async () => expect(await inPayments(resource, name).then(() => 'there', (error: unknown) => isKubeError(error, 'NotFound') && 'gone')).toBe('gone'));
-const create = (resource: ResourceType, object: KubeObject) => admin.create(resource.path('', object.metadata.namespace).replace(/\/$/, ''), object);
-const remove = (resource: ResourceType, name: string) => admin.delete(resource.path(name, 'payments'));
-const reports = (kind: string, name: string) => client.statements().filter(({ operationType, object }) => operationType === 'reconcile.report' && object?.kind === kind && object.name === name);
-const actionsOf = (kind: string, name: string) => reports(kind, name).flatMap(({ details }) => (details as { actions: string[] }).actions);
-
-async function joinNode(name: string, region: NodePlace['region']): Promise<void> {
-  await create(RESOURCES.Node, { metadata: { name } });
-  const status = { allocatable: { cpu: '4', memory: '8Gi', pods: '20', 'ephemeral-storage': '10Gi' }, conditions: [{ type: 'Ready', status: 'True' }] };
-  const node = await admin.patch<Node>(`${RESOURCES.Node.path(name)}/status`, 'application/strategic-merge-patch+json', { status });
-  await admin.patch(RESOURCES.Node.path(name), 'application/merge-patch+json', { spec: { taints: null } });
-  const chain = new ChainWriter(client.as('node-operator'), createMetrics());
-  const places = new Map([[name, { name, region, zone: '' }]]);
-  const agent = new AgentReconciler({
-    api: admin,
-    client,
-    chain,
-    account: '',
-    events: new EventRecorder(admin, silentLogger(), 'agent'),
-    node: () => node,
-    commitments: ownCommitments({ client, chain, places, keys: new Map([[name, createNodeKey()]]), networkBandwidth: 0 }),
-  });
-  await agent.reconcile(name);
-}
-
-/** Internal data of the EU, which may go anywhere until a policy says otherwise. */
-async function runWorkload(name: string, replicas = 1, classification: Workload['spec']['dataClassification'] = 'Internal'): Promise<void> {
-  const object = sample('Workload') as Workload & KubeObject;
-  object.metadata = { name, namespace: 'payments' };
-  object.spec.dataClassification = classification;
-  object.spec.agreementRefs = [];
-  object.spec.replicas = replicas;
-  Object.assign(object.spec.template.spec, { containers: [{ name: 'main', image: 'enc.local/demo:1', resources: { requests: { cpu: '10m' } } }] });
-  await create(RESOURCES.Workload, object);
-}
-
-const podsOf = async (workload: string) => (await admin.get<{ items: Pod[] }>('/api/v1/namespaces/payments/pods', { labelSelector: `enc.metanode.io/workload=${workload}` })).items;
-
-/** As webhook: the next pod is admitted. */
-async function letIn(workload: string, known: readonly string[]): Promise<Pod> {
-  const pod = await soon(async () => {
-    const [fresh] = (await podsOf(workload)).filter(({ metadata }) => !known.includes(metadata.uid));
-    expect(fresh).toBeDefined();
-    return fresh!;
-  });
-  const { labels = {} } = (await admin.get<KubeObject>(RESOURCES.Namespace.path('payments'))).metadata;
-  const owner = ledger.record<WorkloadRecord>(stateKeys.workload('payments', workload))!;
-  const verdict = honestVerdict(client.policySet(), pod, { time: ledger.nextTime, labels, workload: { name: owner.name, uid: owner.uid } });
-  client.commit([ledger.sign('webhook', 'admission.verdict', verdict)]);
-  return pod;
-}
-
-const bound = ({ metadata: { name } }: Pod) => soon(async () => expect((await inPayments<Pod>(RESOURCES.Pod, name)).spec.nodeName).toBeDefined());
-
-/** Resolves once it is bound. */
-async function admit(workload: string, known: readonly string[]): Promise<Pod> {
-  const pod = await letIn(workload, known);
-  await bound(pod);
-  return pod;
-}
-
-/** As kubelet. */
-async function start({ metadata: { name } }: Pod): Promise<Pod> {
-  const status = { phase: 'Running', conditions: [{ type: 'Ready', status: 'True' }] };
-  await admin.patch(`${RESOURCES.Pod.path(name, 'payments')}/status`, 'application/strategic-merge-patch+json', { status });
-  return inPayments<Pod>(RESOURCES.Pod, name);
-}
-
-const bringUp = async (workload: string, known: readonly string[] = []) => start(await admit(workload, known));
-
-async function applyPolicy(name: string, action: BisoPolicy['spec']['violationAction'], requirement: object): Promise<void> {
-  const policy = sample('BisoPolicy') as BisoPolicy & KubeObject;
-  policy.metadata = { name };
-  Object.assign(policy.spec, { regions: ['EU'], classifications: ['Internal'], violationAction: action, rules: [{ ...policy.spec.rules[0]!, match: {}, requirement }] });
-  await create(RESOURCES.BisoPolicy, policy);
-}
-
-const ownKubeconfig = () => path.join(plane.folder, 'operator.kubeconfig');
-async function lead(): Promise<void> {
-  own = kubeApiFromFile(ownKubeconfig());
-  const [logger, metrics] = [silentLogger(), createMetrics()];
-  informers = createInformers(own, logger, metrics);
-  operator = new Operator({ api: own, client, genesis: ledger.genesis, logger, metrics, informers, books: new PodBooks(client, logger), identity: 'test', journal: { namespace: 'enc-system', signatures: journalSignatures(client, keyOf('operator')) } });
-  await operator.start();
-}
-
-beforeAll(async () => {
-  plane = await startControlPlane({ controllerManager: true });
-  admin = kubeApiFromFile(plane.kubeconfig);
-  const kubectl = kubectlFor(plane.kubeconfig, plane.binDir);
-  for (const folder of ['crds', 'config/crds', 'config/rbac'])
-    expect(await kubectl(['apply', '--server-side', '-f', path.join(checkout, folder)])).toMatchObject({ code: 0 });
-  for (const kind of ['EncCluster', 'Workload', 'BisoPolicy', 'TrafficRule', 'PolicyReport'] as const) await soon(() => admin.get(RESOURCES[kind].collection));
-  await create(RESOURCES.Namespace, { metadata: { name: 'payments', labels: { 'enc.metanode.io/enforced': 'true' } } });
-  await writeServiceAccountKubeconfig(kubectl, { adminKubeconfig: plane.kubeconfig, namespace: 'enc-system', account: 'enc-operator', file: ownKubeconfig() });
-  await lead();
-  const cluster = sample('EncCluster') as KubeObject;
-  cluster.metadata.name = 'eu-cluster';
-  await create(RESOURCES.EncCluster, cluster);
-  await soon(() => expect(client.policySet().clusters).toHaveLength(1));
-  await joinNode('us-1', 'US');
-});
-afterAll(async () => {
-  await operator?.stop();
-  if (informers) await stopInformers(informers);
-  own?.close();
-  admin?.close();
-  await plane?.stop();
-});
+beforeAll(setUp);
+afterAll(tearDown);
 
 /** Path of a pod that may not stay in the US any more, while no other region has a node. */
 async function movingPodOf(workload: string): Promise<string> {
@@ -397,6 +256,41 @@ describe('a pod whose data may not go everywhere', () => {
     await admin.delete(`${quotas}/none`);
     await bound(pod);
     await inPayments(RESOURCES.NetworkPolicy, 'enc-flows-confidential-eu');
+  });
+});
+
+describe('large objects of a namespace that has no room for them', () => {
+  const ALL = 2 ** 40;
+  const tolerations = Array.from({ length: 120 }, (_, number) => ({ key: `${'a'.repeat(60)}.example/taint-${number}`, value: 'b'.repeat(60), operator: 'Equal', effect: 'NoSchedule' }));
+  const labels = Object.fromEntries(Array.from({ length: 200 }, (_, number) => [`${'a'.repeat(60)}.example/label-${number}`, 'b'.repeat(60)]));
+  const template = (spec: object) => ({ spec: { template: { spec } } });
+  const change = (resource: ResourceType, name: string, patch: object) => admin.patch(resource.path(name, 'payments'), 'application/merge-patch+json', patch);
+  const withoutRoom = async (meanwhile: () => Promise<void>) => {
+    allowance.take('payments', ALL);
+    await meanwhile().finally(() => allowance.take('payments', -ALL));
+  };
+
+  it('wait and say why: a Workload, then its pod; one that was placed runs on, whatever is added to it', async () => {
+    await withoutRoom(async () => {
+      await runWorkload('bulky', 0);
+      await change(RESOURCES.Workload, 'bulky', template({ tolerations }));
+      const events = () => admin.get<{ items: { message: string }[] }>('/api/v1/namespaces/payments/events', { fieldSelector: 'reason=TooLarge' });
+      await soon(async () => expect((await events()).items[0]?.message).toContain('Workload payments/bulky is left aside'));
+    });
+    await soon(() => expect(informers!.deployments.get('payments/bulky')).toHaveProperty('spec.template.spec.tolerations'));
+    let pod!: Pod;
+    await withoutRoom(async () => {
+      await change(RESOURCES.Workload, 'bulky', { spec: { replicas: 1 } });
+      pod = await letIn('bulky', []);
+      await soon(async () => expect((await inPayments<Pod>(RESOURCES.Pod, pod.metadata.name)).status?.conditions).toMatchObject([{ type: 'PodScheduled', message: expect.stringContaining('is left aside') as string }]));
+    });
+    await bound(pod);
+    await withoutRoom(async () => {
+      await change(RESOURCES.Pod, pod.metadata.name, { metadata: { labels } });
+      await soon(() => expect(informers!.pods.get(`payments/${pod.metadata.name}`)?.metadata.labels).toMatchObject(labels));
+      expect((await inPayments<Pod>(RESOURCES.Pod, pod.metadata.name)).metadata.deletionTimestamp).toBeUndefined();
+    });
+    await remove(RESOURCES.Workload, 'bulky');
   });
 });
 

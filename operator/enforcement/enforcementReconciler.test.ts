@@ -5,6 +5,7 @@ import { ChainError } from '../../chain/client/chainError.js';
 import { payloadShapes } from '../../chain/ledger/payloadShapes.js';
 import { KubeError } from '../../kube/kubeError.js';
 import { aCluster, aNode, aPolicySet, euOnly, NOON, someFacts } from '../../policy/testing/builders.js';
+import { outlineOf } from '../podCopy.js';
 import { createMetrics } from '../runtime/metrics.js';
 import type { Pod } from '../../kube/kubeObject.js';
 import { journalTelling, type Tell } from '../testing/journalTelling.js';
@@ -46,6 +47,13 @@ it('while the chain stands still, too', async () => {
   await expect(pass()).rejects.toThrow('no block came');
   expect(record).toHaveBeenCalledWith(pod, expect.objectContaining({ reason: 'Stopped', note: expect.stringMatching(/^removed pod p from eu-1: .*it runs another, but was admitted with/) as string }));
   expect(running.judged('u')?.action).toEqual({ did: 'Stopped' });
+});
+
+it('a pod of which only an outline is known is removed, for it cannot be judged', async () => {
+  const { pod, running, record, pass } = stand('app:1', taken);
+  running.put(outlineOf(pod));
+  await pass();
+  expect(record).toHaveBeenCalledWith(expect.anything(), expect.objectContaining({ reason: 'Stopped', note: expect.stringContaining('Pod payments/p is left aside') as string }));
 });
 
 it('and there is a receipt whatever an image is called', async () => {

@@ -16,6 +16,8 @@ import type { EventRecorder } from '../runtime/eventRecorder.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
 import { isKubeError, isUnreadable, withoutValues } from '../../kube/kubeError.js';
 import { RESOURCES, type Pod, type ReplicaSet } from '../../kube/kubeObject.js';
+import { whyLeftOut } from '../../kube/largeObjects.js';
+import { isOutline } from '../podCopy.js';
 import type { OperatorMetrics } from '../runtime/metrics.js';
 import type { AdmissionBook } from './admissionBook.js';
 import type { ClusterDns } from './clusterDns.js';
@@ -95,8 +97,7 @@ export class EnforcementReconciler implements Reconciler {
     this.#suspects.delete(uid);
     const region = await this.sources.regions.of(pod.spec.nodeName);
     const node = asksForNode(client.policySet(), facts) ? await this.sources.regions.record(pod.spec.nodeName) : undefined;
-    const changed = changedSince(facts.pod!, pod);
-    const judgement = changed === undefined ? await this.#judge(pod, { facts, region, node, time: this.sources.now(), labels: ownLabels(pod) }) : stopped('ChangedAfterAdmission', `pod ${namespace}/${pod.metadata.name}: ${changed}`);
+    const judgement = notAsAdmitted(pod, facts) ?? (await this.#judge(pod, { facts, region, node, time: this.sources.now(), labels: ownLabels(pod) }));
     return this.#act(pod, judgement, await this.#decide(pod, judgement, region));
   }
 
@@ -302,6 +303,14 @@ function aboutPod({ metadata: { namespace, name, uid } }: Pod, { because }: Judg
 }
 
 const graceOf = ({ spec }: Pod): number => Math.min(Number(spec['terminationGracePeriodSeconds'] ?? STOP_WITHIN_S), STOP_WITHIN_S);
+
+/** An outline may have been changed in any way. */
+function notAsAdmitted(pod: Pod, facts: AdmissionFacts): Judgement | undefined {
+  const { namespace, name } = pod.metadata;
+  if (isOutline(pod)) return stopped('TooLarge', whyLeftOut('Pod', { namespace, name }));
+  const changed = changedSince(facts.pod!, pod);
+  return changed === undefined ? undefined : stopped('ChangedAfterAdmission', `pod ${namespace}/${name}: ${changed}`);
+}
 
 /** No policy has to say so. */
 function stopped(code: string, message: string): Judgement {

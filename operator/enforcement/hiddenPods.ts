@@ -2,6 +2,7 @@
 import { boundedCache } from '../../api/boundedCache.js';
 import type { StatsSummary } from '../metering/podUsage.js';
 import type { Pod } from '../../kube/kubeObject.js';
+import { MIRROR_ANNOTATION } from '../../policy/pod/podGuards.js';
 
 export interface HiddenPod {
   namespace: string;
@@ -10,8 +11,6 @@ export interface HiddenPod {
   uid: string;
 }
 
-/** Under it a mirror pod names the static pod that it shows. */
-const MIRRORED = 'kubernetes.io/config.mirror';
 /** At one look, a pod may just have come or gone; at so many in a row, nobody but its kubelet knows it. */
 const LOOKS = 2;
 /** Of one node within a day; who puts more there is known by then, and a kubelet can make up as many as it likes, of whatever namespace. */
@@ -32,7 +31,7 @@ export function unknownIn({ pods = [] }: StatsSummary, known: KnownPods): Hidden
   const strange = named.filter((pod) => known.get(pod.uid) === undefined && isPossible(pod));
   if (strange.length === 0) return strange;
   // Of that name alone, or any pod could be made to hide another by its annotations.
-  const mirrors = new Set([...known.all()].filter(({ metadata }) => metadata.annotations?.[MIRRORED] !== undefined).map(({ metadata }) => `${metadata.namespace}/${metadata.name} ${metadata.annotations![MIRRORED]}`));
+  const mirrors = new Set([...known.all()].filter(({ metadata }) => metadata.annotations?.[MIRROR_ANNOTATION] !== undefined).map(({ metadata }) => `${metadata.namespace}/${metadata.name} ${metadata.annotations![MIRROR_ANNOTATION]}`));
   return strange.filter(({ namespace, name, uid }) => !mirrors.has(`${namespace}/${name} ${uid}`)).slice(0, MOST);
 }
 

@@ -305,7 +305,7 @@ export class NetworkReconciler implements Reconciler {
     const { admissions } = this.sources;
     for (const pod of pods) {
       const { uid } = pod.metadata;
-      if (pod.spec.nodeName !== undefined && !isOver(pod) && !admissions.known(uid)) await admissions.of(uid);
+      if (pod.spec.nodeName !== undefined && !isOver(pod) && !admissions.known(uid)?.pod) await admissions.of(uid);
     }
   }
 

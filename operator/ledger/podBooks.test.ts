@@ -25,7 +25,7 @@ function booksOf(chain: ReadyChain) {
   const memory = new MemoryChain(chain);
   let [heard, listener] = [chain.blocks.length, (_block: FinalisedBlock): void => undefined];
   const hear = () => chain.blocks.slice(heard, (heard = chain.blocks.length)).forEach((block) => listener(block as FinalisedBlock));
-  const listState = vi.fn((prefix: string) => memory.listState(prefix));
+  const listState = vi.fn<ChainClient['listState']>((prefix, isWanted) => memory.listState(prefix, isWanted));
   const client = { listState, onBlock: (one: typeof listener) => (listener = one) } as unknown as ChainClient;
   return { books: new PodBooks(client, silentLogger()), hear, listState, memory };
 }
@@ -59,12 +59,12 @@ it('say nothing that is over where the list is older or newer than the blocks th
   const property = fc.asyncProperty(steps, steps, steps, fc.boolean(), async (before, untilListed, untilAnswered, isHeardFirst) => {
     const chain = begun(before);
     const { books, hear, listState, memory } = booksOf(chain);
-    listState.mockImplementation((prefix) => {
+    listState.mockImplementation(async (prefix, isWanted) => {
       for (const one of untilListed) happen(chain, one);
       const list = memory.listState(prefix);
       for (const one of untilAnswered) happen(chain, one);
       if (isHeardFirst) hear();
-      return list;
+      return (await list).filter(({ key, value }) => isWanted?.(value, key) ?? true);
     });
     await books.start();
     hear();
@@ -83,5 +83,5 @@ it('read again only the list that could not be read', async () => {
   await expect(books.start()).rejects.toThrow('nobody answered');
   expect(books.synced).toBe(false);
   await Promise.all([books.start(), books.start()]);
-  expect([books.synced, listState.mock.calls.flat()]).toEqual([true, ['admission/', 'decision/', 'decision/']]);
+  expect([books.synced, listState.mock.calls.map(([prefix]) => prefix)]).toEqual([true, ['admission/', 'decision/', 'decision/']]);
 });

@@ -41,10 +41,12 @@ export class RecordCopy<Stored, Kept> {
   async #list(): Promise<void> {
     const changed = (this.#changed = new Set<string>());
     try {
-      for (const { key, value } of await this.client.listState<Stored>(this.prefix)) {
+      // Each as its page comes: all of them whole may not fit the memory.
+      await this.client.listState<Stored>(this.prefix, (value, key) => {
         const name = key.slice(this.prefix.length);
         if (!changed.has(name) && !this.#kept.has(name)) this.#kept.set(name, this.keep(value));
-      }
+        return false;
+      });
     } finally {
       this.#changed = undefined;
     }

@@ -187,6 +187,7 @@ export class ResourceReconciler<R extends Resource, Seen> implements Reconciler 
   #forget(key: string, { metadata: { uid = '' } }: R): PassResult {
     const receiptId = this.#memory.get(uid)?.receipt?.id;
     this.#memory.delete(uid);
+    this.#writer.forget(uid);
     this.refusals.forget(key);
     return receiptId === undefined ? {} : { receiptId };
   }

@@ -18,8 +18,20 @@ export function createMetrics() {
       for (const [controller, length] of queues) this.set({ controller }, length());
     },
   });
+  let leftAside: () => Iterable<[kind: string, count: number]> = () => [];
+  new Gauge({
+    name: 'enc_operator_objects_left_aside',
+    help: 'Large objects that their namespace has no room for in the memory, by kind.',
+    labelNames: ['kind'],
+    registers,
+    collect() {
+      this.reset();
+      for (const [kind, count] of leftAside()) this.inc({ kind }, count);
+    },
+  });
   return {
     registry,
+    watchLeftAside: (count: typeof leftAside) => void (leftAside = count),
     watchQueue: (controller: string, length: () => number) => void queues.set(controller, length),
     passes: new Counter({
       name: 'enc_operator_passes_total',

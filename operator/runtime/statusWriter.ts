@@ -33,6 +33,11 @@ export class StatusWriter {
     return true;
   }
 
+  /** The object is gone. */
+  forget(uid: string): void {
+    this.#written.delete(uid);
+  }
+
   lastWritten({ metadata: { uid } }: WithStatus): object | undefined {
     return uid === undefined ? undefined : this.#written.get(uid);
   }

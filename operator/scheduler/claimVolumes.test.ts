@@ -20,6 +20,12 @@ it('says for which node volumes are to be made', async () => {
   expect(patch.mock.calls).toEqual([told('data-db-0'), told('db-0-scratch')]);
 });
 
+it('reads no more of a claim than ordinary ones have many times over, and says what to do', async () => {
+  const get = vi.fn(() => Promise.reject(new KubeError('TooLong', 0, 'the answer has more')));
+  await expect(volumeNodes({ get }, podWith(claim('data')), new Map())).rejects.toMatchObject({ code: 'VolumePending', message: expect.stringContaining('data has more than 65536 bytes') as string });
+  expect(get.mock.calls).toEqual([[expect.stringMatching(/\/data$/), {}, 65_536]]);
+});
+
 describe('where volumes can be used', () => {
   const inZone = (zone: string) => ({ matchExpressions: [{ key: ZONE, operator: 'In', values: [zone] }] });
   const heard = (zone: string) => [{ matchExpressions: [{ key: `node/${ZONE}`, operator: 'In', values: [zone] }] }];

@@ -1,13 +1,14 @@
 // What a pod's scheduler owes its volumes (kube-scheduler's VolumeBinding): to know which nodes can use them, and to say for which node those are to be made that wait for their first consumer.
 import { setTimeout as sleep } from 'node:timers/promises';
+import { only } from '../../api/only.js';
 import { sizeOfSelector } from '../../policy/pod/constraintCost.js';
 import { nodeTerms } from '../../policy/pod/podFacts.js';
 import type { NodeTerms } from '../../policy/types.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
-import { isKubeError } from '../../kube/kubeError.js';
+import { isKubeError, isTooLong } from '../../kube/kubeError.js';
 import { RESOURCES, type KubeObject, type Pod, type ResourceType } from '../../kube/kubeObject.js';
 import type { ClaimUsers } from './claimUsers.js';
-import { classNameOf, isReachedFrom, NO_PROVISIONER, nodesWithAll, shareOut, termsOfVolume, volumesFor, withinBounds, type Claim, type Given, type PersistentVolume, type Taken } from './readyVolumes.js';
+import { CLASS_ANNOTATION, classNameOf, isReachedFrom, NO_PROVISIONER, nodesWithAll, shareOut, termsOfVolume, volumesFor, withinBounds, type Claim, type Given, type PersistentVolume, type Taken } from './readyVolumes.js';
 import { nodesWithCapacity, type Published } from './storageCapacity.js';
 import { VolumePending, volumesOf } from './volumePending.js';
 
@@ -19,6 +20,8 @@ const BOUND_TRIES = 30;
 const BOUND_EVERY_MS = 100;
 /** Of one claim: each is compared with every free volume. */
 const MOST_WANTED = 128;
+/** Of one claim as JSON; ordinary ones have 2 KB. It is read for each pod that names it. */
+const MOST_BYTES = 64 * 1024;
 
 interface StorageClass extends KubeObject {
   provisioner?: string;
@@ -49,12 +52,25 @@ function noneFree(claim: Claim, where: string): VolumePending {
   return new VolumePending(`PersistentVolumeClaim ${name} finds no free PersistentVolume of StorageClass ${classNameOf(claim)}${where} that suits it: kubectl describe pvc ${name} -n ${namespace} says what it asks for`);
 }
 
+/** Rejects with KubeError, or with VolumePending where it is too large. */
+const readClaim = (api: Pick<KubeApi, 'get'>, path: string): Promise<Claim> =>
+  api.get<Claim>(path, {}, MOST_BYTES).catch((error: unknown) => {
+    throw isTooLong(error) ? new VolumePending(`PersistentVolumeClaim ${path.split('/').at(-1)} has more than ${MOST_BYTES} bytes as JSON: give it fewer labels and annotations`) : error;
+  });
+
+/** Hundreds of pods may hold a hundred each. */
+function leanClaim({ metadata, spec = {}, status = {} }: Claim): Claim {
+  const annotations = only(metadata.annotations ?? {}, [SELECTED_NODE, CLASS_ANNOTATION]);
+  const { volumeName, accessModes } = spec;
+  return { metadata: { ...only(metadata, ['name', 'namespace', 'uid', 'resourceVersion']), annotations }, spec: volumeName ? { volumeName, accessModes: [...new Set(accessModes)] } : spec, status: only(status, ['phase']) };
+}
+
 /** Rejects with VolumePending while it is not there, or is on its way out: bound before, the pod would wait for its volume for ever, and a claim that it uses never goes. */
 async function claimAt(api: Pick<KubeApi, 'get'>, path: string, madeFor: string | undefined): Promise<Claim> {
   const name = path.split('/').at(-1);
   let claim: Claim;
   try {
-    claim = await api.get<Claim>(path);
+    claim = await readClaim(api, path);
   } catch (error) {
     if (!isKubeError(error, 'NotFound')) throw error;
     throw new VolumePending(`there is no PersistentVolumeClaim ${name} in the pod's namespace${madeFor === undefined ? ': create it' : ' yet: Kubernetes makes it for the pod'}`, { cause: error });
@@ -64,7 +80,7 @@ async function claimAt(api: Pick<KubeApi, 'get'>, path: string, madeFor: string 
   // A StatefulSet's pod has the name of the one before, whose claim may still be there.
   if (madeFor !== undefined && !ownerReferences.some(({ uid }) => uid === madeFor)) throw new VolumePending(`PersistentVolumeClaim ${name} was made for another pod: Kubernetes makes one for this pod when that is gone`);
   mustBeUsable(claim, `PersistentVolumeClaim ${name}`);
-  return claim;
+  return leanClaim(claim);
 }
 
 function mustBeUsable({ metadata, spec: { volumeName, selector, accessModes = [] } = {}, status: { phase = 'Bound' } = {} }: Claim, claim: string): void {
@@ -142,8 +158,8 @@ async function chosenOn(api: Pick<KubeApi, 'get'>, claims: readonly Claim[], nod
 async function whenBound(api: Pick<KubeApi, 'get'>, { metadata: { name, namespace } }: Claim, most: number): Promise<Claim> {
   for (let tries = 0; tries < most; tries++) {
     if (tries > 0) await sleep(BOUND_EVERY_MS);
-    const now = await api.get<Claim>(RESOURCES.PersistentVolumeClaim.path(name, namespace));
-    if (now.status?.phase === 'Bound') return now;
+    const now = await readClaim(api, RESOURCES.PersistentVolumeClaim.path(name, namespace));
+    if (now.status?.phase === 'Bound') return leanClaim(now);
   }
   throw new VolumePending(`a PersistentVolume is kept for PersistentVolumeClaim ${name}, and Kubernetes has not bound them yet: kubectl describe pvc ${name} -n ${namespace} says what it waits for`);
 }

@@ -35,8 +35,9 @@ export interface Taken {
   set(volume: string, claimUid: string): unknown;
 }
 
-/** The annotation is older than the field, and Kubernetes still prefers it. */
-export const classNameOf = ({ metadata, spec }: Claim | PersistentVolume): string | undefined => metadata.annotations?.['volume.beta.kubernetes.io/storage-class'] ?? spec?.storageClassName;
+/** It is older than the field, and Kubernetes still prefers it. */
+export const CLASS_ANNOTATION = 'volume.beta.kubernetes.io/storage-class';
+export const classNameOf = ({ metadata, spec }: Claim | PersistentVolume): string | undefined => metadata.annotations?.[CLASS_ANNOTATION] ?? spec?.storageClassName;
 
 /** File systems without a limit of their own say any size, as JuiceFS 10Pi: one of them must not hold up who wants another volume. */
 export function bytesOf(storage = '0', tooLarge = LARGEST_QUANTITY): number {

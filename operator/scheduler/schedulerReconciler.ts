@@ -17,6 +17,8 @@ import type { PassResult, Reconciler } from '../runtime/controller.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
 import { isKubeError } from '../../kube/kubeError.js';
 import { RESOURCES, type Pod } from '../../kube/kubeObject.js';
+import { whyLeftOut } from '../../kube/largeObjects.js';
+import { isLean, isOutline, specHashOf } from '../podCopy.js';
 import type { OperatorMetrics } from '../runtime/metrics.js';
 import { bindPod } from './bindPod.js';
 import { ClaimUsers } from './claimUsers.js';
@@ -96,6 +98,8 @@ const BINDINGS_AT_ONCE = 24;
 /** Kubernetes writes within a second into a volume whose it is. */
 const TAKEN_MS = 60_000;
 
+const TO_A_NODE: readonly PodStep['do'][] = ['request', 'bind', 'placeAgain'];
+
 /** Every node has a name. */
 const NOWHERE = nodeTerms([{ matchFields: [{ key: 'metadata.name', operator: 'DoesNotExist' }] }]);
 
@@ -121,6 +125,10 @@ export class SchedulerReconciler implements Reconciler {
     // A pod that is not bound is asked for: the answer tells of a decision that was made before.
     if (pod && (pod.spec.nodeName || isHeld(pod))) memory.decision = await this.#decisionOf(uid, memory);
     const step = await this.#next(pod, memory);
+    return TO_A_NODE.includes(step.do) && isOutline(pod!) ? this.#leaveAside(pod!) : this.#take(step, uid, pod, memory);
+  }
+
+  async #take(step: PodStep, uid: string, pod: Pod | undefined, memory: Memory): Promise<PassResult> {
     switch (step.do) {
       case 'nothing':
         return { quiet: step.why };
@@ -183,6 +191,13 @@ export class SchedulerReconciler implements Reconciler {
     return value && { targetNode: value.targetNode, state: value.state, height: value.height, message: value.explanation.message };
   }
 
+  /** It is queued again when there is room for all of it. */
+  async #leaveAside(pod: Pod): Promise<PassResult> {
+    const why = whyLeftOut('Pod', pod.metadata);
+    await this.sources.show.failed(pod, 'SchedulerError', why);
+    return { quiet: why };
+  }
+
   async #request(pod: Pod, memory: Memory): Promise<PassResult> {
     const { uid } = pod.metadata;
     const { chain, metrics, waiting } = this.sources;
@@ -193,9 +208,10 @@ export class SchedulerReconciler implements Reconciler {
     });
     const told = volumes.length > 0 && (await this.#version.isSecond()) ? { volumes } : {};
     const ask = (specHash: string) => chain.send('placement.request', { podUid: uid, specHash, attempt: waiting.attempts(uid), ...told });
-    let result = await ask(podSpecHash(pod));
+    const whole = async () => (isLean(pod) && (await this.#present(pod))) || pod;
+    let result = await ask(specHashOf(pod) ?? podSpecHash(await whole()));
     // Admitted before an upgrade from version 0.1.0, it may wait still.
-    const older = result.code === 'SpecChanged' ? legacyPodSpecHash(pod) : undefined;
+    const older = result.code === 'SpecChanged' ? legacyPodSpecHash(await whole()) : undefined;
     if (older !== undefined) result = await ask(older);
     metrics.placements.inc({ code: result.code });
     if (result.outcome !== 'applied') return this.#notPlaced(pod, memory, result);

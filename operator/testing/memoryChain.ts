@@ -101,9 +101,9 @@ export class MemoryChain implements ChainClient {
     const text = this.ledger.state.get(key);
     return Promise.resolve({ value: text === undefined ? undefined : (JSON.parse(text) as T), height: this.ledger.header.height });
   }
-  listState<T>(prefix: string, isWanted: (value: T) => boolean = () => true): Promise<{ key: string; value: T }[]> {
+  listState<T>(prefix: string, isWanted: (value: T, key: string) => boolean = () => true): Promise<{ key: string; value: T }[]> {
     return Promise.resolve(
-      [...this.ledger.state.list(prefix)].map(([key, text]) => ({ key, value: JSON.parse(text) as T })).filter(({ value }) => isWanted(value)),
+      [...this.ledger.state.list(prefix)].map(([key, text]) => ({ key, value: JSON.parse(text) as T })).filter(({ key, value }) => isWanted(value, key)),
     );
   }
 

@@ -7,7 +7,8 @@ import { hostAccessGuards } from './hostAccess.js';
 import { pinnedRegions } from './podFacts.js';
 import type { PodLike, PodSpecLike } from './podLike.js';
 
-const MIRROR_ANNOTATION = 'kubernetes.io/config.mirror';
+/** Under it a mirror pod names the static pod that it shows. */
+export const MIRROR_ANNOTATION = 'kubernetes.io/config.mirror';
 const SOURCE_ANNOTATION = 'kubernetes.io/config.source';
 
 /** A region that no node can be in, or two that no node can be in at once. */

@@ -21,7 +21,7 @@ export interface CheckContext {
   namespaces(): Promise<{ name: string; labels: Record<string, string> }[]>;
   /** Besides the control plane's: whose pods may reach into their nodes, and wait for no answer. */
   hostNamespaces: readonly string[];
-  /** Each as the API server has it now; undefined when there is none. */
+  /** Each as the API server has it now; undefined when there is none. Of a pod only its uid, labels and node. */
   pod(namespace: string, name: string): Promise<AdmissionRequest['object'] | undefined>;
   workload(namespace: string, name: string): Promise<AdmissionRequest['object'] | undefined>;
   service(namespace: string, name: string): Promise<AdmissionRequest['object'] | undefined>;

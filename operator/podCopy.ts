@@ -1,0 +1,96 @@
+// What is kept of a pod: what the operator and the agent read of it; or an outline, where that is large and its namespace has no room for it (ADR 31). Pure.
+import { GROUP, LABELS, RUNTIME_LABELS, SCHEDULER_NAME } from '../api/labels.js';
+import type { OwnerReference } from '../api/objectMeta.js';
+import { having, only } from '../api/only.js';
+import { podSpecHash } from '../chain/client/podSpecHash.js';
+import { weightOf, type Allowance } from '../kube/allowance.js';
+import type { InformerOptions } from '../kube/informer.js';
+import type { ContainerStatus, Pod } from '../kube/kubeObject.js';
+import { extendedRequests } from '../policy/pod/effectiveRequests.js';
+import { MIRROR_ANNOTATION } from '../policy/pod/podGuards.js';
+import type { ContainerLike, PodSpecLike } from '../policy/pod/podLike.js';
+import { heldByOthers } from './node/heldByOthers.js';
+
+interface PodCopy extends Pod {
+  /** What is known of the parts that were dropped. */
+  whole?: { annotationBytes: number; specHash: string | undefined };
+  isOutline?: true;
+}
+
+const CONDITIONS = ['Ready', 'PodScheduled'];
+const OWN_LABELS: readonly string[] = [...Object.values(LABELS), ...Object.values(RUNTIME_LABELS)];
+const MOST_OWNERS = 8;
+/** Of an outline. */
+const MOST_PORTS = 64;
+const SMALL_BYTES = 2_048;
+
+const isSmall = (value: unknown): boolean => weightOf(value) <= SMALL_BYTES;
+/** Members that it has are replaced by what the function of their name makes of them. */
+const changed = <T extends object>(all: T, changes: { [K in keyof T]?: (value: NonNullable<T[K]>) => T[K] }): T => {
+  const copy = { ...all };
+  for (const key of Object.keys(changes) as (keyof T)[]) if (all[key]) copy[key] = changes[key]!(all[key]);
+  return copy;
+};
+
+/** What they ask of security is in a verdict, and so has to count. */
+const leanContainers = (containers: ContainerLike[]) => containers.map((one) => only(one, ['name', 'image', 'restartPolicy', 'resources', 'ports', 'securityContext']));
+const leanVolumes = (volumes: NonNullable<PodSpecLike['volumes']>) =>
+  volumes.flatMap(({ name = '', persistentVolumeClaim, image, ephemeral }) => (persistentVolumeClaim || image || ephemeral ? having({ name, persistentVolumeClaim, image, ephemeral: ephemeral && {} }, (_, value) => value !== undefined) : []));
+const leanStatuses = (statuses: ContainerStatus[]) => statuses.map((one) => only(one, ['name', 'allocatedResources', 'resources', ...(one.state?.waiting ? ['state'] : [])]));
+/** Anybody may add thousands to a pod that runs. */
+const leanOwners = (owners: OwnerReference[]) => owners.filter((owner, at) => (at < MOST_OWNERS || owner.controller) && isSmall(owner));
+const isOwnAnnotation = (key: string) => key.startsWith(`${GROUP}/`) || key.startsWith(`runtime.${GROUP}/`) || key === MIRROR_ANNOTATION;
+
+function orNothing<T>(read: () => T): T | undefined {
+  try {
+    return read();
+  } catch {
+    // One pod that cannot be read must not end the watch of all.
+    return undefined;
+  }
+}
+
+/** As Kubernetes counts them. */
+export const bytesOfAnnotations = (annotations: Record<string, string> = {}): number => Object.entries(annotations).reduce((sum, [key, value]) => sum + Buffer.byteLength(key + value), 0);
+/** Also of those that were dropped. */
+export const annotationBytesOf = ({ whole, metadata }: PodCopy): number => whole?.annotationBytes ?? bytesOfAnnotations(metadata.annotations);
+
+/** Of its whole spec; undefined where that has to be read: once the pod is bound, or if it has no hash. */
+export const specHashOf = (pod: PodCopy): string | undefined => (pod.whole ? pod.whole.specHash : podSpecHash(pod));
+
+export const isLean = (pod: PodCopy): boolean => pod.whole !== undefined;
+export const isOutline = (pod: PodCopy): boolean => pod.isOutline === true;
+
+export function leanPod(pod: Pod): PodCopy {
+  const isToPlace = pod.spec.schedulerName === SCHEDULER_NAME && pod.spec.nodeName === undefined;
+  const lean = changed(pod, {
+    metadata: (metadata) => changed(metadata, { annotations: (all) => having(all, isOwnAnnotation), ownerReferences: leanOwners, finalizers: (all) => all.slice(0, 1) }),
+    spec: (spec) => changed(spec as Pick<PodSpecLike, 'containers' | 'initContainers' | 'ephemeralContainers' | 'volumes'>, { containers: leanContainers, initContainers: leanContainers, ephemeralContainers: leanContainers, volumes: leanVolumes }),
+    status: (status) => changed(status, { conditions: (all) => all.filter(({ type }) => CONDITIONS.includes(type)), containerStatuses: leanStatuses, initContainerStatuses: leanStatuses }),
+  });
+  return { ...lean, whole: { annotationBytes: annotationBytesOf(pod), specHash: isToPlace ? orNothing(() => podSpecHash(pod)) : undefined } };
+}
+
+/** As one container. */
+function heldBy(pod: Pod): ContainerLike {
+  const devices = Object.keys(orNothing(() => extendedRequests(pod.spec as PodSpecLike)) ?? {});
+  const { cpuMillis, memoryBytes, storageBytes, extended, hostPorts = [] } = heldByOthers([pod], devices);
+  const requests = { ...extended, cpu: `${cpuMillis}m`, memory: memoryBytes, 'ephemeral-storage': storageBytes };
+  return { name: '', resources: { requests }, ports: hostPorts.slice(0, MOST_PORTS).map((hostPort) => ({ hostPort })) };
+}
+
+/** Of a lean pod: who it is, where, and what it holds there. */
+export function outlineOf(pod: Pod): PodCopy {
+  const small = <T extends object>(all: T, keys: readonly string[]) => having(all, (key, value) => keys.includes(key) && isSmall(value));
+  const outline = changed(pod, {
+    metadata: (metadata) => changed(metadata, { labels: (all) => only(all, OWN_LABELS), annotations: (all) => small(all, [MIRROR_ANNOTATION]) }),
+    spec: (spec) => ({ ...small(spec, ['nodeName', 'schedulerName', 'terminationGracePeriodSeconds']), containers: [heldBy(pod)] }),
+    status: (status) => small(status, ['phase', 'reason', 'conditions']),
+  });
+  return { ...outline, isOutline: true };
+}
+
+/** The operator has placed it, which it does only where there is room: nobody else can write that label. */
+const isPlaced = ({ metadata }: Pod): boolean => metadata.labels?.[RUNTIME_LABELS.region] !== undefined;
+
+export const podCopy = (allowance: Allowance): InformerOptions<Pod> => ({ transform: leanPod, rationing: { allowance, outlineOf, isNeeded: isPlaced } });
