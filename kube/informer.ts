@@ -9,6 +9,7 @@ import type { KubeApi } from './kubeApi.js';
 import { isKubeError, isStatus, isUnreadable, KubeError } from './kubeError.js';
 import { keyOf, type KubeList, type KubeObject, type ResourceType } from './kubeObject.js';
 import { LargeObjects, whyLeftOut, type Large, type Rationing } from './largeObjects.js';
+import { objectNamed } from './objectNamed.js';
 import { readableList, unreadableAmong, whyUnread, without, type Listing } from './readableList.js';
 
 export type Change<T> = { type: 'added'; object: T } | { type: 'updated'; object: T; old: T } | { type: 'deleted'; object: T };
@@ -294,10 +295,10 @@ export class Informer<T extends KubeObject> {
       for (const one of large.leftOut()) {
         if (signal.aborted || !this.#following || !large.isDue(one)) continue;
         try {
-          const object = await this.api.get<T>(this.resource.path(one.name, one.namespace));
-          if (this.#following && object.metadata.resourceVersion === one.resourceVersion && large.isDue(one)) this.#take(object);
+          const object = await objectNamed<T>(this.api, this.resource, one);
+          if (this.#following && object?.metadata.resourceVersion === one.resourceVersion && large.isDue(one)) this.#take(object);
         } catch {
-          // It is gone, of which the watch tells; or it is asked for again.
+          // It is asked for again.
         }
       }
     } while (!signal.aborted && large.leftOut().length > 0);

@@ -6,6 +6,7 @@ import type { PodSpecLike } from '../../policy/pod/podLike.js';
 import { annotationBytesOf, bytesOfAnnotations } from '../podCopy.js';
 import { isOver, stays } from '../scheduler/decide.js';
 import type { Judgement } from './judge.js';
+import { CUT_POLICY } from './networkPolicies.js';
 
 /** On the old pod of a move: the uids of its controller's pods before the move, by which the one that takes its place is told. */
 export const BEFORE_ANNOTATION = 'runtime.enc.metanode.io/before';
@@ -45,6 +46,8 @@ export interface Seen {
   now: number;
   /** Name of somebody else's NetworkPolicy that would open what a cut closes. */
   openedBy?: string | undefined;
+  /** Its namespace's cut was opened again and again, or kept from being written. */
+  isKeptOpen?: boolean;
   /** The NetworkPolicies of its namespace cannot be read. */
   isBlind?: boolean;
   /** Of a pod that is being moved: how many its ReplicaSet wants, which may have been scaled or rolled out since. */
@@ -133,8 +136,9 @@ function migrate(seen: Seen): Step {
 }
 
 /** What cannot be cut off goes: no NetworkPolicy reaches a pod on its node's own network, nor takes back what another one allows. */
-function cut({ pod, openedBy, isBlind }: Seen): Step {
+function cut({ pod, openedBy, isBlind, isKeptOpen }: Seen): Step {
   if (pod.spec['hostNetwork'] === true) return { do: 'stop', why: 'it is on its node’s own network, where nothing cuts it off' };
+  if (isKeptOpen) return { do: 'stop', why: `NetworkPolicy ${CUT_POLICY} was changed again and again, or could not be written` };
   if (openedBy !== undefined) return { do: 'stop', why: `NetworkPolicy ${openedBy} would open again what is cut` };
   if (isBlind) return { do: 'stop', why: 'a NetworkPolicy of its namespace cannot be read, and may open again what is cut' };
   return isCut(pod) ? nothing('its connections are cut') : { do: 'cut' };

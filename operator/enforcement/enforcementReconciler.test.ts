@@ -89,6 +89,22 @@ it('what is to be cut off is removed where no NetworkPolicy can be made, as for 
   expect(record).toHaveBeenCalledWith(expect.anything(), expect.objectContaining({ reason: 'Stopped', note: expect.stringMatching(/^removed pod p from eu-1, for it cannot be cut off: exceeded quota/) as string }));
 });
 
+it.each([
+  ['is not removed where an API server that has just started refuses the operator', { cutOff: () => Promise.reject(new KubeError('Forbidden', 403, 'PATCH /apis: networkpolicies.networking.k8s.io "enc-cut" is forbidden: User "operator" cannot patch resource')) }, undefined],
+  ['is removed where its cut is kept open', { isKeptOpen: () => true }, expect.stringContaining('for NetworkPolicy enc-cut was changed again and again') as string],
+])('what is to be cut off %s', async (_, more, note) => {
+  const removed = vi.fn(async () => undefined);
+  const { pass, running, record } = stand('app:1', taken, {
+    client: { policySet: () => aPolicySet({ policies: [{ ...euOnly, spec: { ...euOnly.spec, violationAction: 'terminate_connection' } }] }) },
+    regions: { of: async () => 'US' },
+    api: { delete: removed },
+    now: () => NOON,
+    ...more,
+  });
+  await (note ? pass() : expect(pass()).rejects.toThrow('cannot patch'));
+  expect([removed.mock.calls.length, record.mock.calls]).toEqual(note ? [1, [[running.get('u'), expect.objectContaining({ note })]]] : [0, []]);
+});
+
 it('what is to be moved is cut off where the API server does not let go of it, as for somebody’s webhook', async () => {
   const patched: object[] = [];
   const patch = (_path: string, _type: string, { metadata }: { metadata: { labels: object; ownerReferences?: object } }) =>

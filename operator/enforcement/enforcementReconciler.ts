@@ -14,7 +14,7 @@ import type { DecisionBook } from '../ledger/decisionBook.js';
 import type { PassResult, Reconciler } from '../runtime/controller.js';
 import type { EventRecorder } from '../runtime/eventRecorder.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
-import { isKubeError, isUnreadable, withoutValues } from '../../kube/kubeError.js';
+import { isKubeError, isOfObject, isUnreadable, withoutValues } from '../../kube/kubeError.js';
 import { RESOURCES, type Pod, type ReplicaSet } from '../../kube/kubeObject.js';
 import { whyLeftOut } from '../../kube/largeObjects.js';
 import { isOutline } from '../podCopy.js';
@@ -24,7 +24,7 @@ import type { ClusterDns } from './clusterDns.js';
 import { changedSince } from './changedSince.js';
 import { decide, STOP_WITHIN_S, TEMPLATE_HASHES, type Seen, type Step } from './decide.js';
 import { judge, type Judgement, type RunningPod } from './judge.js';
-import { CUT_POLICY, type NetworkPolicy } from './networkPolicies.js';
+import type { NetworkPolicy } from './networkPolicies.js';
 import type { NodeRegions } from './nodeRegions.js';
 import { openedBy } from './openedBy.js';
 import { ownLabels, placeLabels, withLabels } from './podLabels.js';
@@ -134,8 +134,9 @@ export class EnforcementReconciler implements Reconciler {
       get neighbours() {
         return running.inNamespace(namespace);
       },
+      isKeptOpen: isKeptOpen(namespace),
       get openedBy() {
-        return isKeptOpen(namespace) ? CUT_POLICY : openedBy(pod, networkPoliciesOf(namespace) ?? [], dns);
+        return openedBy(pod, networkPoliciesOf(namespace) ?? [], dns);
       },
       get isBlind() {
         return networkPoliciesOf(namespace) === undefined;
@@ -223,7 +224,7 @@ export class EnforcementReconciler implements Reconciler {
     if (faults.size === 0) return receipt && { step, what: deed.action, receipt };
     const error = faults.get(deed);
     const isCut = pod.metadata.labels?.[RUNTIME_LABELS.cut] === 'true';
-    if (isCut || !isKubeError(error, 'Forbidden', 'Invalid')) throw error;
+    if (isCut || !isKubeError(error, 'Forbidden', 'Invalid') || !isOfObject(error)) throw error;
     if (step.do === 'cut') return this.#asFarAsNeeded(pod, judgement, { do: 'stop', why: `it cannot be cut off: ${error.code === 'Invalid' ? withoutValues(error.message) : error.message}` });
     if (step.do !== 'detach') throw error;
     this.#turns.delete(step.controller);

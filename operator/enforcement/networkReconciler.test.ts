@@ -149,6 +149,7 @@ it('counts as open for a while when somebody opens or deletes it again and again
 it.each([
   ['counts as open when it cannot be written for long', new KubeError('Forbidden', 403, 'exceeded quota'), true],
   ['so it does when the API server fails on it', new KubeError('Http500', 500, 'exceeded max depth'), true],
+  ['but not while etcd takes nothing', new KubeError('Http500', 500, 'PATCH /apis: etcdserver: request timed out'), false],
   ['but not while the API server is away', new KubeError('Unreachable', 0, 'no answer'), false],
 ])('%s', async (_, fault, isOpen) => {
   const { api, reconciler, label, keptOpen } = start();

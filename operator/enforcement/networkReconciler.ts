@@ -13,7 +13,7 @@ import type { Informer } from '../../kube/informer.js';
 import type { PassResult, Reconciler } from '../runtime/controller.js';
 import { describeError } from '../../kube/describeError.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
-import { isDeclined, isKubeError, isStatus, isTooLarge } from '../../kube/kubeError.js';
+import { isKubeError, isOfObject, isTooLarge } from '../../kube/kubeError.js';
 import { keyOf, RESOURCES, type Pod } from '../../kube/kubeObject.js';
 import type { OperatorMetrics } from '../runtime/metrics.js';
 import { serverSideApply } from '../../kube/serverSideApply.js';
@@ -353,7 +353,7 @@ export class NetworkReconciler implements Reconciler {
       return await this.#takeAway(await this.#made(policy, live), policy);
     } catch (error) {
       const { name, namespace = '' } = policy.metadata;
-      if (name === CUT_POLICY && (isDeclined(error) || isStatus(error, 500)) && this.#openCuts.failed(namespace, this.sources.now())) this.sources.keptOpen(namespace);
+      if (name === CUT_POLICY && isOfObject(error) && this.#openCuts.failed(namespace, this.sources.now())) this.sources.keptOpen(namespace);
       throw error;
     }
   }
@@ -372,7 +372,7 @@ export class NetworkReconciler implements Reconciler {
       return await apply();
     } catch (error) {
       if (live && (isKubeError(error, 'Invalid') || isTooLarge(error))) await this.#remove(live);
-      else if (isKubeError(error, 'Http500')) await this.#clear(policy, { annotations: null }).catch(() => Promise.reject(error));
+      else if (isKubeError(error, 'Http500') && isOfObject(error)) await this.#clear(policy, { annotations: null }).catch(() => Promise.reject(error));
       else throw error;
       return apply();
     }

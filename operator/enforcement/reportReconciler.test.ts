@@ -1,5 +1,5 @@
 // What a Workload's report says when nothing of it runs any more.
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import type { Workload } from '../../api/index.js';
 import { LABELS } from '../../api/labels.js';
 import { aPolicySet, euOnly, NOON, someFacts } from '../../policy/testing/builders.js';
@@ -25,7 +25,7 @@ function violating(workload: { deletionTimestamp?: string } = {}) {
     running.remove('p');
     running.setJudged('p', undefined);
   };
-  return { reconciler: new ReportReconciler(api, running, workloads), failures: () => written.map(({ summary }) => summary.fail), leave };
+  return { reconciler: new ReportReconciler(api, running, workloads), failures: () => written.map(({ summary }) => summary.fail), leave, api, running };
 }
 
 it('has no failures any more when the last pod is gone', async () => {
@@ -36,6 +36,19 @@ it('has no failures any more when the last pod is gone', async () => {
   await reconciler.reconcile(KEY);
   await reconciler.reconcile(KEY);
   expect(failures().slice(1)).toEqual([0]);
+});
+
+it('is written again, at once and a minute later, after a write whose answer was lost', async () => {
+  const { reconciler, failures, api, running } = violating();
+  const failing = running.judged('p')!;
+  await reconciler.reconcile(KEY);
+  running.setJudged('p', { ...failing, judgement: judge(aPolicySet({ policies: [euOnly] }), { facts: someFacts(), region: 'EU', time: NOON }) });
+  vi.spyOn(api, 'patch').mockRejectedValueOnce(new KubeError('Unreachable', 0, 'no answer'));
+  await expect(reconciler.reconcile(KEY)).rejects.toThrow('no answer');
+  running.setJudged('p', failing);
+  expect(await reconciler.reconcile(KEY)).toMatchObject({ againMs: 60_000 });
+  await reconciler.reconcile(KEY);
+  expect(failures()).toEqual([2, 2, 2]);
 });
 
 it('is left to go with a Workload that is being deleted', async () => {

@@ -1,4 +1,5 @@
 // Writes the PolicyReport of one Workload, or of a controller or pod without one, when what policy says of it has changed, and only then. Keys are subjects.
+import { boundedCache } from '../../api/boundedCache.js';
 import type { Workload } from '../../api/index.js';
 import { API_VERSION } from '../../api/labels.js';
 import { hashOfJson } from '../../chain/client/hashOfJson.js';
@@ -6,7 +7,7 @@ import { byText } from '../../policy/compiledPolicySet.js';
 import type { Informer } from '../../kube/informer.js';
 import type { PassResult, Reconciler } from '../runtime/controller.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
-import { isKubeError } from '../../kube/kubeError.js';
+import { isDeclined, isKubeError } from '../../kube/kubeError.js';
 import { keyOf, RESOURCES, type KubeObject, type Pod } from '../../kube/kubeObject.js';
 import { pagesOf } from '../../kube/pagesOf.js';
 import { serverSideApply } from '../../kube/serverSideApply.js';
@@ -19,6 +20,8 @@ const NO_REPORT = 'what is no Workload gets no report while there is nothing to 
 const hasNothingToReport = ({ action, judgement: { verdict } }: Judged): boolean => action === undefined && verdict.violations.length === 0 && verdict.obligations.length === 0;
 const madeAt = ({ metadata: { creationTimestamp = '' } }: Pod): number => Date.parse(creationTimestamp);
 const MOST_OWNERS = 8;
+/** The API server gives a request up after so long. */
+const LATE_MS = 60_000;
 
 /** Not by the controller, which a pod may have made up: the report would be collected as garbage. The oldest, for these change least. */
 function ownedByPods(pods: readonly Pod[]): Subject {
@@ -33,6 +36,7 @@ export class ReportReconciler implements Reconciler {
   readonly #written = new Map<string, { hash: string; subject: Subject }>();
   /** Those but Workloads of which there is nothing to report, and no report. */
   readonly #without = new Set<string>();
+  readonly #doubted = boundedCache<true>(10_000, { ttl: LATE_MS });
   #listed: Promise<Set<string> | undefined> | undefined;
 
   constructor(
@@ -52,12 +56,23 @@ export class ReportReconciler implements Reconciler {
     const report = policyReport(subject, judged);
     const hash = hashOfJson(report);
     if (this.#written.get(key)?.hash === hash) return { quiet: 'the report says so already' };
-    if (await this.#write(report, isClean)) {
-      this.#written.set(key, { hash, subject });
-      return { quiet: 'the report was written' };
-    }
+    if (await this.#write(report, isClean).catch((error: unknown) => this.#failed(key, subject, error))) return this.#wrote(key, subject, hash);
     if (isClean) this.#without.add(key);
     return { quiet: isClean ? NO_REPORT : 'PolicyReports are not defined here: apply config/crds' };
+  }
+
+  #wrote(key: string, subject: Subject, hash: string): PassResult {
+    const mayBeOvertaken = this.#doubted.has(key);
+    this.#written.set(key, { hash: mayBeOvertaken ? '' : hash, subject });
+    return { quiet: 'the report was written', ...(mayBeOvertaken ? { againMs: LATE_MS } : {}) };
+  }
+
+  /** It may have been written all the same, or may yet. */
+  #failed(key: string, subject: Subject, error: unknown): never {
+    if (isDeclined(error)) throw error;
+    this.#written.set(key, { hash: '', subject });
+    this.#doubted.set(key, true);
+    throw error;
   }
 
   async #ended(key: string, pods: number): Promise<PassResult> {

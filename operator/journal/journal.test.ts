@@ -316,3 +316,35 @@ describe('a pass that tells of its deed among other things', () => {
     expect(state.data).toEqual({});
   });
 });
+
+describe('a deed whose answer is lost', () => {
+  function lost() {
+    const { state, outside, leader, told } = world();
+    const { journal, cutting } = leader();
+    const deed = cutting('a');
+    const done = journal.carryOut([{ ...deed, do: () => deed.do().then(() => Promise.reject(new KubeError('Unreachable', 0, 'no answer'))) }]);
+    return { state, outside, told, done };
+  }
+
+  it('is told though it is undone a moment later', async () => {
+    const { state, told, done } = lost();
+    await done;
+    await vi.advanceTimersByTimeAsync(100);
+    state.cut.clear();
+    await minutes(1);
+    expect(told()).toEqual(['cut a']);
+  });
+
+  it('is looked for again where the operator’s token was refused just then', async () => {
+    const { outside, told, done } = lost();
+    const { look } = outside;
+    outside.look = () => {
+      throw new KubeError('Unauthorized', 401, 'Unauthorized');
+    };
+    await done;
+    await vi.advanceTimersByTimeAsync(12_000);
+    outside.look = look;
+    await minutes(1);
+    expect(told()).toEqual(['cut a']);
+  });
+});

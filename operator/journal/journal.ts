@@ -9,11 +9,12 @@ import { PASSING } from '../../chain/client/submitter.js';
 import type { ChainClient, FinalisedResult } from '../../chain/client/types.js';
 import { describeError } from '../../kube/describeError.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
-import { isDeclined } from '../../kube/kubeError.js';
-import { RESOURCES, within, type KubeObject } from '../../kube/kubeObject.js';
+import { isDeclined, isStatus } from '../../kube/kubeError.js';
+import { objectNamed } from '../../kube/objectNamed.js';
+import { RESOURCES } from '../../kube/kubeObject.js';
 import type { ChainWriter } from '../ledger/chainWriter.js';
 import type { Logger } from '../runtime/logger.js';
-import { asKept, isLeft, MOST_ACTIONS, reportOf, type Deed, type Report, type Trace } from './deed.js';
+import { asKept, isLeft, MOST_ACTIONS, reportOf, type Deed, type Report } from './deed.js';
 import type { JournalStore } from './journalStore.js';
 
 export interface JournalSources {
@@ -67,6 +68,8 @@ export class Journal {
   readonly #owed = new Map<string, Entry>();
   /** Those of them with a report that the next leader will not find. */
   readonly #unstored = new Set<string>();
+  /** Those of one deed whose trace was there at once. */
+  readonly #seenDone = new Set<string>();
   /** By trace, the entry that answers for it: a deed that is tried again leaves the same as the try before. */
   readonly #latest = boundedCache<string>(10_000, { ttl: REMEMBERED_MS });
   readonly #rounds = new Gate(1);
@@ -95,13 +98,12 @@ export class Journal {
   /** For a pass that has one deed at most, as its last write to the API server, and tells of it among other things. Settles as the pass does. */
   async during<T>(pass: (page: Page) => Promise<T>): Promise<T> {
     const id = randomUUID();
-    let untold: { entry: Entry; end: (isDone: boolean) => void } | undefined;
+    let untold: { deed: Deed; end: (isDone: boolean) => void } | undefined;
     const page: Page = {
       write: async (deed) => {
-        const entry = { deeds: asKept([deed]) };
         this.#busy.add(id);
-        await settlesWithin(this.#put(id, entry), WAIT_MS);
-        untold = { entry, end: this.#answerFor(id, deed) };
+        await settlesWithin(this.#put(id, { deeds: asKept([deed]) }), WAIT_MS);
+        untold = { deed, end: this.#answerFor(id, deed) };
       },
       tell: (report) => {
         if (!untold) return this.sources.chain.send('reconcile.report', report);
@@ -115,8 +117,7 @@ export class Journal {
     } catch (error) {
       if (untold && !isDeclined(error)) {
         this.#busy.delete(id);
-        this.#owe(id, untold.entry);
-        this.#later();
+        this.#doubt(untold.deed, id);
         untold = undefined;
       }
       throw error;
@@ -174,12 +175,12 @@ export class Journal {
     for (const [id, entry] of this.#owed) if ('deeds' in entry && entry.deeds.every((deed) => sameness(deed) === same)) this.#strike(id);
   }
 
-  /** The API server may have done it. */
-  #doubt(deed: Deed): void {
-    const id = randomUUID();
+  /** The API server may have done it, or may yet. It is looked at once as well: the next pass may undo it. */
+  #doubt(deed: Deed, id: string = randomUUID()): void {
     this.#latest.set(sameness(deed), id);
     this.#owe(id, { deeds: asKept([deed]) });
     this.#later();
+    this.#isLeft(deed).then((isDone) => isDone && this.#owed.has(id) && this.#seenDone.add(id), () => undefined);
   }
 
   async #tell(id: string, report: Report): Promise<FinalisedResult> {
@@ -205,15 +206,14 @@ export class Journal {
   async #look(id: string, deeds: readonly Deed[]): Promise<void> {
     const done: Deed[] = [];
     const isOurs = (deed: Deed) => (this.#latest.get(sameness(deed)) ?? id) === id;
-    for (const deed of deeds) if (isOurs(deed) && isLeft(deed.trace, await this.#live(deed.trace)) && isOurs(deed)) done.push(deed);
+    for (const deed of deeds) if (isOurs(deed) && (this.#seenDone.has(id) || (await this.#isLeft(deed))) && isOurs(deed)) done.push(deed);
     if (done.length === 0) this.#strike(id);
     else this.#owe(id, { report: reportOf(done, true) });
   }
 
-  /** By a list, which the operator may ask for of all that it changes; its copy of the cluster may be behind. */
-  async #live({ kind, namespace = '', name }: Trace): Promise<KubeObject | undefined> {
-    const { items } = await this.sources.api.get<{ items: KubeObject[] }>(within(namespace, RESOURCES[kind]).collection, { fieldSelector: `metadata.name=${name}` });
-    return items[0];
+  /** The copy of the cluster may be behind. */
+  async #isLeft({ trace }: Deed): Promise<boolean> {
+    return isLeft(trace, await objectNamed(this.sources.api, RESOURCES[trace.kind], trace));
   }
 
   async #tellOnce(id: string, report: Report): Promise<void> {
@@ -243,13 +243,14 @@ export class Journal {
     this.#busy.delete(id);
     this.#owed.delete(id);
     this.#unstored.delete(id);
+    this.#seenDone.delete(id);
     this.sources.store?.remove(id);
   }
 
   #failed(error: unknown): void {
     const { code, message } = describeError(error);
     this.sources.logger.warn(`receipts that are owed: ${message}`, { code, owed: this.#owed.size });
-    if (!isDeclined(error)) this.#later();
+    if (!isDeclined(error) || isStatus(error, 401)) this.#later();
   }
 
   #later(): void {

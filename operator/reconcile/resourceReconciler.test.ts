@@ -28,7 +28,7 @@ function stand() {
   const hands = { api: { patch }, chain: { send } } as unknown as Hands;
   const informer = { get: () => object } as unknown as Informer<BisoPolicy>;
   const reconciler = new ResourceReconciler(policyObjectKind<BisoPolicy>('BisoPolicy', { policies, now: () => 0, policySet: aPolicySet }), informer, { ...hands, journal: journalTelling(() => send('reconcile.report')) }, new RefusalMemory(REFUSAL_STANDS_MS), { record: async () => undefined } as unknown as EventRecorder);
-  return { object, reconciler, send, puts: () => send.mock.calls.filter(([type]) => type === 'policy.put').length };
+  return { object, reconciler, send, api: hands.api, puts: () => send.mock.calls.filter(([type]) => type === 'policy.put').length };
 }
 
 it('is sent again after a while, though no policy changes', async () => {
@@ -92,4 +92,13 @@ it('a Workload without ready pods says in its status why a pass failed, and one 
   expect(Object.keys(written.at(-1)!.status)).toEqual(['conditions']);
   await reconciler.showFailure('w', { code: 'Invalid', message: `${'x'.repeat(40_000)}; the cure` }, 1);
   expect(JSON.stringify(written.at(-1)!.status)).toMatch(/"message":"x{600,700}…x{200,250}; the cure"/);
+});
+
+it('has one receipt of its release, however often its finalizer cannot be taken off', async () => {
+  const { object, reconciler, send, api } = stand();
+  object.metadata.deletionTimestamp = '2026-06-01T12:00:00Z';
+  send.mockResolvedValue({ outcome: 'applied', code: 'Unchanged', reason: '', transactionId: 't', height: 1 });
+  vi.spyOn(api, 'patch').mockRejectedValue(new KubeError('ServiceUnavailable', 503, 'later'));
+  for (let times = 0; times < 3; times++) await expect(reconciler.reconcile('p')).rejects.toThrow('later');
+  expect(send.mock.calls.filter(([type]) => type === 'reconcile.report')).toHaveLength(1);
 });

@@ -47,6 +47,8 @@ interface Memory {
   failure: string | undefined;
   /** Generation that the last pass was about. */
   tried?: number;
+  /** Its release has a receipt: only the finalizer is left. */
+  isReleased?: true;
 }
 
 interface Pass {
@@ -136,7 +138,11 @@ export class ResourceReconciler<R extends Resource, Seen> implements Reconciler 
       this.#resource,
       object,
       plan.steps,
-      async ({ actions }) => void (await this.#report(object, 'applied', 'released', { actions, page })),
+      async ({ actions }) => {
+        const memory = this.#memoryOf(object);
+        if (!memory.isReleased || actions.length > 0) await this.#report(object, 'applied', 'released', { actions, page });
+        memory.isReleased = true;
+      },
     );
     this.kind.applied?.(object, outcome);
     if (outcome.released) return { outcome };
