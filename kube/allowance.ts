@@ -3,14 +3,14 @@ import { getHeapStatistics } from 'node:v8';
 
 /** A bare `{}` in a list takes so much. */
 const BYTES_OF_VALUE = 64;
-/** Several times what most objects weigh; so much of each is not counted. */
-const ORDINARY_BYTES = 32 * 1024;
+/** So much of each object is not counted: a Workload with four containers and a hundred variables has about that. */
+const ORDINARY_BYTES = 64 * 1024;
 /** A namespace has this much whatever the others have taken. */
 const LEAST_BYTES = 2 ** 20;
 const SHARE_OF_HEAP = 0.25;
 
-/** Bytes that parsed JSON of any depth takes of the heap, by an estimate. */
-export function weightOf(json: unknown): number {
+/** Bytes that parsed JSON of any depth takes of the heap, by an estimate: about twice too much for ordinary objects. */
+export function heapBytesOf(json: unknown): number {
   let bytes = 0;
   for (const open = [json]; open.length > 0; ) {
     const value = open.pop();
@@ -27,7 +27,7 @@ export function weightOf(json: unknown): number {
 }
 
 /** Bytes beyond an ordinary object's; 0 for one of these. */
-export const excessOf = (json: unknown): number => Math.max(0, weightOf(json) - ORDINARY_BYTES);
+export const excessOf = (json: unknown): number => Math.max(0, heapBytesOf(json) - ORDINARY_BYTES);
 
 /** A namespace may hold as much as is left for all the others, so that the first takes half at most (Choudhury and Hahne, Dynamic Queue Length Thresholds, 1998). */
 export class Allowance {

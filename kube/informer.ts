@@ -126,10 +126,10 @@ export class Informer<T extends KubeObject> {
     for (const object of this.#objects.values()) listener({ type: 'added', object });
   }
 
-  /** Undefined unless the copy lacks objects of the namespace: all, for one of them cannot be read, or large ones. Then what to do about it. */
-  whyUnread(namespace: string): string | undefined {
+  /** Undefined unless the copy lacks objects of the namespace: all, for one of them cannot be read, or large ones; with `name`, that one. Then what to do about it. */
+  whyUnread(namespace: string, name?: string): string | undefined {
     if (this.#unread.includes(namespace)) return whyUnread(this.resource, namespace);
-    const lacking = this.#large?.lackingIn(namespace);
+    const lacking = this.#large?.lackingIn(namespace, name);
     return lacking && whyLeftOut(this.resource.kind, lacking);
   }
   /** The large objects that it has no room for. */
@@ -256,6 +256,8 @@ export class Informer<T extends KubeObject> {
 
   async #list(): Promise<void> {
     const began = performance.now();
+    // One that fails half way has given room to objects that the copy does not have.
+    this.#resourceVersion = '';
     const { items, resourceVersion, unread } = await readableList(this.#listing, this.#unread, (item: T): [string, T | undefined] => {
       const object = this.#kept({ apiVersion: this.resource.apiVersion, kind: this.resource.kind, ...item });
       const known = this.#objects.get(keyOf(item));

@@ -76,7 +76,7 @@ const MOST_HELD = 16 * 1024 * 1024;
 /** In bytes. */
 const LONGEST_FAULT = 64 * 1024;
 
-/** Longer answers take turns: whoever has a large object could have it read on all connections at once, by as many pods or evictions. */
+/** Longer answers take turns, unless who asks bounds them, as of a kubelet that could keep its turn: whoever has a large object could have it read on all connections at once, by as many pods or evictions. */
 const LARGE = { bytes: 256 * 1024, atOnce: 2 };
 
 /** What is asked for; a server may be a path of another one, as https://rancher/k8s/clusters/c-1. */
@@ -213,7 +213,7 @@ export class HttpsKubeApi implements KubeApi {
   }
 
   /** Holds up the answer that is being read, once it turns out to be large, until it is its turn. */
-  #inTurn<T>(answer: IncomingMessage, read: Promise<T>): Promise<T> {
+  #inTurn(answer: IncomingMessage, read: Promise<string>): Promise<string> {
     let length = 0;
     const count = (chunk: Buffer) => {
       if ((length += chunk.length) <= LARGE.bytes) return;
@@ -233,7 +233,7 @@ export class HttpsKubeApi implements KubeApi {
     const answer = await (REPEATABLE.includes(method) ? this.#openRepeatedly(method, full, content) : this.#open(method, full, content));
     let text: string;
     try {
-      text = await this.#inTurn(answer, readAll(answer, longest));
+      text = await (longest === undefined ? this.#inTurn(answer, readAll(answer)) : readAll(answer, longest));
     } catch (cause) {
       if (cause instanceof KubeError) throw cause;
       throw new KubeError('Unreachable', 0, `${method} ${path}: the answer broke off`, { cause });
@@ -301,7 +301,7 @@ export class HttpsKubeApi implements KubeApi {
     const answer = await this.#open('GET', pathOn(this.#server, path, query), { accept });
     // Its Status is of that type, too.
     if (answer.statusCode !== 200) throw KubeError.fromAnswer(`GET ${path}`, answer.resume().statusCode ?? 0, '');
-    return this.#inTurn(answer, readBytes(answer, longest, () => tooLong('the answer has', longest, 'bytes'))).catch((cause: unknown) => {
+    return readBytes(answer, longest, () => tooLong('the answer has', longest, 'bytes')).catch((cause: unknown) => {
       if (cause instanceof KubeError) throw cause;
       throw new KubeError('Unreachable', 0, `GET ${path}: the answer broke off`, { cause });
     });

@@ -49,9 +49,11 @@ export const isTooLong = (error: unknown): boolean => error instanceof TooManyVa
 export const isUnreadable = (error: unknown): boolean => (error instanceof SyntaxError && !isTooLong(error)) || (error instanceof KubeError && error.status === 500 && error.message.includes('error calling MarshalJSON'));
 /** It was not done, and asking again soon will not help. Any other failure may pass, and may have been done all the same. */
 export const isDeclined = (error: unknown): boolean => error instanceof KubeError && error.status >= 400 && error.status < 500 && error.status !== 429;
+/** Nor will asking later: a token that is refused is about to be read anew. */
+export const isDeclinedForGood = (error: unknown): boolean => isDeclined(error) && !isStatus(error, 401);
 /** Each at the beginning of what the API server said, where no tenant's words are. One that has just started knows no roles yet. */
 const OF_ITSELF = /^\S+ \S+: (etcdserver: |rpc error: |context deadline exceeded|\S+ "[^"]*" is forbidden: (User "[^"]*" cannot |not yet ready to handle request))/;
 /** For what the object is or has, or by a rule or a quota of its namespace; not for the state that the API server, etcd or the asker's account are in. */
 export const isOfObject = (error: unknown): error is KubeError =>
-  error instanceof KubeError && (isTooLarge(error) || ((isDeclined(error) || error.status === 500) && error.status !== 401 && !OF_ITSELF.test(error.message)));
+  error instanceof KubeError && (isTooLarge(error) || ((isDeclinedForGood(error) || error.status === 500) && !OF_ITSELF.test(error.message)));
 export const isKubeError = (error: unknown, ...codes: string[]): error is KubeError => error instanceof KubeError && codes.includes(error.code);

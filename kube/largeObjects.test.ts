@@ -1,7 +1,7 @@
 // Whatever is written, large objects take no more than the allowance, and those of one namespace do not keep another from having some.
 import fc from 'fast-check';
 import { expect, it, vi } from 'vitest';
-import { Allowance, excessOf, weightOf } from './allowance.js';
+import { Allowance, excessOf, heapBytesOf } from './allowance.js';
 import type { KubeObject } from './kubeObject.js';
 import { LargeObjects, type Rationing } from './largeObjects.js';
 
@@ -26,22 +26,22 @@ function copyWith(bytes: number, more: Partial<Rationing<KubeObject>> = {}) {
 }
 
 it('weighs what takes more as objects than as text, at any depth', () => {
-  expect(weightOf(JSON.parse(`[${'{},'.repeat(200_000)}{}]`))).toBeGreaterThan(12_000_000);
-  expect(weightOf(JSON.parse('['.repeat(9_000) + ']'.repeat(9_000)))).toBe(9_000 * 64);
-  expect(weightOf({ ['k'.repeat(1_000)]: 'v'.repeat(1_000) })).toBeGreaterThan(2_000);
+  expect(heapBytesOf(JSON.parse(`[${'{},'.repeat(200_000)}{}]`))).toBeGreaterThan(12_000_000);
+  expect(heapBytesOf(JSON.parse('['.repeat(9_000) + ']'.repeat(9_000)))).toBe(9_000 * 64);
+  expect(heapBytesOf({ ['k'.repeat(1_000)]: 'v'.repeat(1_000) })).toBeGreaterThan(2_000);
 });
 
 it('gives one namespace half, the next half of the rest, and each one a little', () => {
   const { put } = copyWith(64 * MB);
   const taken = (namespace: string) => Array.from({ length: 100 }, (_, number) => put(namespace, `n${number}`, MB)).filter(Boolean).length;
-  expect(['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h'].map(taken)).toEqual([33, 16, 8, 4, 2, 1, 1, 1]);
-  expect(put('a', 'ordinary', 30 * KB)).toBe(true);
+  expect(['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h'].map(taken)).toEqual([34, 17, 8, 4, 2, 1, 1, 1]);
+  expect(put('a', 'ordinary', 62 * KB)).toBe(true);
 });
 
 it('lets what it holds grow a little without room, but not little by little', () => {
   const { put } = copyWith(0);
-  expect([put('a', 'filler', MB + 30 * KB), put('a', 'small', 30 * KB), put('a', 'small', 40 * KB), put('a', 'new', 40 * KB)]).toEqual([true, true, true, false]);
-  expect([put('a', 'small', 46 * KB), put('a', 'small', 52 * KB), put('a', 'small', 40 * KB)]).toEqual([true, false, false]);
+  expect([put('a', 'filler', MB + 62 * KB), put('a', 'small', 62 * KB), put('a', 'small', 72 * KB), put('a', 'new', 72 * KB)]).toEqual([true, true, true, false]);
+  expect([put('a', 'small', 78 * KB), put('a', 'small', 84 * KB), put('a', 'small', 72 * KB)]).toEqual([true, false, false]);
 });
 
 it('holds an outline in place of what is left out, and what is needed whole', () => {
@@ -55,6 +55,7 @@ it('tells when a namespace begins and ceases to lack some, and which are due onc
   for (const name of ['first', 'second', 'third']) put('a', name, 700 * KB);
   const [second, third] = large.leftOut();
   expect([changed.mock.calls, large.lackingIn('a')?.name, large.isDue(second!)]).toEqual([[['a']], 'second', false]);
+  expect(['first', 'third'].map((name) => large.lackingIn('a', name))).toEqual([undefined, third]);
   remove('a/first');
   remove('a/third');
   expect([large.isDue(second!), large.isDue(third!)]).toEqual([true, false]);
@@ -72,7 +73,7 @@ it('never holds more than the allowance and each namespace’s least, and has al
       expect([...held.values()].reduce((sum, object) => sum + excessOf(object), 0)).toBeLessThanOrEqual((8 + 3) * MB + held.size * 16 * KB);
     }
     for (const key of large.keys()) remove(key);
-    expect([put('a', 'last', 4 * MB), put('a', 'beyond', 100 * KB)]).toEqual([true, false]);
+    expect([put('a', 'last', 4 * MB), put('a', 'beyond', 200 * KB)]).toEqual([true, false]);
   });
   fc.assert(property, { numRuns: 40 });
 });

@@ -62,9 +62,9 @@ export class LargeObjects<T extends KubeObject> {
     return [...this.#all.keys()];
   }
 
-  /** The first of the namespace that is left out. */
-  lackingIn(namespace: string): Large | undefined {
-    for (const large of this.#leftOut.get(namespace) ?? []) return large;
+  /** The first of the namespace that is left out, or the one of that name if it is. */
+  lackingIn(namespace: string, name?: string): Large | undefined {
+    for (const large of this.#leftOut.get(namespace) ?? []) if ((name ?? large.name) === large.name) return large;
     return undefined;
   }
 

@@ -6,7 +6,7 @@ import { MANAGED_SELECTOR, OTHERS_SELECTOR, type NetworkPolicy } from './enforce
 import { isAsking } from './mesh/askedOf.js';
 import { OUR_SLICES, serviceOfSlice, type EndpointSlice } from './mesh/endpointSlices.js';
 import { podCopy } from './podCopy.js';
-import { Allowance } from '../kube/allowance.js';
+import { Allowance, heapBytesOf } from '../kube/allowance.js';
 import { Informer } from '../kube/informer.js';
 import type { KubeApi } from '../kube/kubeApi.js';
 import { RESOURCES, type Deployment, type Job, type KubeObject, type Node, type Pod, type Service } from '../kube/kubeObject.js';
@@ -24,6 +24,21 @@ export function workloadKeyOf({ metadata: { namespace, labels } }: KubeObject): 
 
 const namespaceOf = ({ metadata }: KubeObject) => metadata.namespace;
 
+/** What kubectl apply notes is all of the object once more. */
+function withoutLastApplied<T extends KubeObject>(object: T): T {
+  delete object.metadata.annotations?.['kubectl.kubernetes.io/last-applied-configuration'];
+  return object;
+}
+
+/** A mark tells whether it is the Workload's. */
+function withoutTemplate<T extends Deployment | Job>(child: T): T {
+  delete child.spec['template'];
+  return child;
+}
+
+/** One with all the endpoints that a Service may have takes half of this. Left aside, it would be written at each pass. */
+const mayBeOurs = (slice: EndpointSlice): boolean => heapBytesOf(slice) <= 512 * 1024;
+
 export function createInformers(api: KubeApi, logger: Logger, metrics: OperatorMetrics, allowance = new Allowance()) {
   const made: Informer<never>[] = [];
   const informer = <T extends KubeObject>(
@@ -34,10 +49,10 @@ export function createInformers(api: KubeApi, logger: Logger, metrics: OperatorM
     return one;
   };
   metrics.watchLeftAside(() => made.map((one) => [one.resource.kind, one.leftOut().length]));
-  const rationed = { rationing: { allowance } };
+  const rationed = { transform: withoutLastApplied, rationing: { allowance } };
   // Kinds that tenants write and admission does not read first.
   const ofTenants = { ...rationed, skipsUnreadable: true };
-  const owned = { ...ofTenants, query: { labelSelector: LABELS.workload } };
+  const owned = { ...ofTenants, transform: withoutTemplate, query: { labelSelector: LABELS.workload } };
   return {
     all: made,
     encClusters: informer<EncCluster>(RESOURCES.EncCluster),
@@ -59,7 +74,7 @@ export function createInformers(api: KubeApi, logger: Logger, metrics: OperatorM
     pods: informer<Pod>(RESOURCES.Pod, { ...podCopy(allowance), indexBy: workloadKeyOf }),
     /** By namespace, those whose calls the chain shares. */
     services: informer<Service>(RESOURCES.Service, { ...ofTenants, indexBy: (service) => (isAsking(service) ? service.metadata.namespace : undefined) }),
-    endpointSlices: informer<EndpointSlice>(RESOURCES.EndpointSlice, { ...ofTenants, query: { labelSelector: OUR_SLICES }, indexBy: serviceOfSlice }),
+    endpointSlices: informer<EndpointSlice>(RESOURCES.EndpointSlice, { ...ofTenants, rationing: { allowance, isNeeded: mayBeOurs }, query: { labelSelector: OUR_SLICES }, indexBy: serviceOfSlice }),
     networkPolicies: informer<NetworkPolicy>(RESOURCES.NetworkPolicy, { ...ofTenants, query: { labelSelector: MANAGED_SELECTOR }, indexBy: namespaceOf }),
     othersNetworkPolicies: informer<NetworkPolicy>(RESOURCES.NetworkPolicy, { ...ofTenants, query: { labelSelector: OTHERS_SELECTOR }, indexBy: namespaceOf }),
   };

@@ -3,7 +3,7 @@ import { GROUP, LABELS, RUNTIME_LABELS, SCHEDULER_NAME } from '../api/labels.js'
 import type { OwnerReference } from '../api/objectMeta.js';
 import { having, only } from '../api/only.js';
 import { podSpecHash } from '../chain/client/podSpecHash.js';
-import { weightOf, type Allowance } from '../kube/allowance.js';
+import { heapBytesOf, type Allowance } from '../kube/allowance.js';
 import type { InformerOptions } from '../kube/informer.js';
 import type { ContainerStatus, Pod } from '../kube/kubeObject.js';
 import { extendedRequests } from '../policy/pod/effectiveRequests.js';
@@ -24,7 +24,7 @@ const MOST_OWNERS = 8;
 const MOST_PORTS = 64;
 const SMALL_BYTES = 2_048;
 
-const isSmall = (value: unknown): boolean => weightOf(value) <= SMALL_BYTES;
+const isSmall = (value: unknown): boolean => heapBytesOf(value) <= SMALL_BYTES;
 /** Members that it has are replaced by what the function of their name makes of them. */
 const changed = <T extends object>(all: T, changes: { [K in keyof T]?: (value: NonNullable<T[K]>) => T[K] }): T => {
   const copy = { ...all };
@@ -58,7 +58,6 @@ export const annotationBytesOf = ({ whole, metadata }: PodCopy): number => whole
 /** Of its whole spec; undefined where that has to be read: once the pod is bound, or if it has no hash. */
 export const specHashOf = (pod: PodCopy): string | undefined => (pod.whole ? pod.whole.specHash : podSpecHash(pod));
 
-export const isLean = (pod: PodCopy): boolean => pod.whole !== undefined;
 export const isOutline = (pod: PodCopy): boolean => pod.isOutline === true;
 
 export function leanPod(pod: Pod): PodCopy {

@@ -30,8 +30,13 @@ it('reads what a large pod was admitted with only when it is asked for, and then
   expect([await book.of(uid), await book.of(uid), book.known(uid), getState.mock.calls.length]).toEqual([facts, facts, facts, 1]);
 
   admit();
+  expect(book.known(uid)).toEqual(facts);
+
+  const release = () => book.note(block('placement.transition', { podUid: uid, to: 'Released' }, { outcome: 'applied', code: 'Released' }));
+  release();
+  admit();
   const late = book.of(uid);
-  book.note(block('placement.transition', { podUid: uid, to: 'Released' }, { outcome: 'applied', code: 'Released' }));
+  release();
   await late;
   expect(book.known(uid)).toBeUndefined();
 });

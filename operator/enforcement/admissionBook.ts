@@ -1,7 +1,7 @@
 // What each pod was admitted with: from blocks as they come, else read from the ledger with its proof. Admissions never change, so each is read once.
 import type { ChainClient } from '../../chain/client/types.js';
 import { stateKeys, type AdmissionRecord, type FinalisedBlock, type SignedTransaction } from '../../chain/types.js';
-import { excessOf } from '../../kube/allowance.js';
+import { heapBytesOf } from '../../kube/allowance.js';
 import type { AdmissionFacts } from '../../policy/types.js';
 import type { Statement } from '../../receipts/types.js';
 import { RecordCopy } from '../ledger/recordCopy.js';
@@ -9,8 +9,11 @@ import { RecordCopy } from '../ledger/recordCopy.js';
 const VERDICT = '"type":"admission.verdict"';
 const TRANSITION = '"type":"placement.transition"';
 
+/** Most have 3 to 5 KiB. */
+const LARGE_BYTES = 16 * 1024;
+
 /** What is known of a large pod is read when it is placed or runs, which it does only where its namespace has room for it (ADR 31). */
-const atFirst = (facts: AdmissionFacts): AdmissionFacts => (excessOf(facts.pod) > 0 ? { ...facts, pod: null } : facts);
+const atFirst = (facts: AdmissionFacts): AdmissionFacts => (heapBytesOf(facts.pod) > LARGE_BYTES ? { ...facts, pod: null } : facts);
 
 export class AdmissionBook {
   /** By pod uid. */
@@ -26,7 +29,7 @@ export class AdmissionBook {
       if (!raw.includes(VERDICT) && !raw.includes(TRANSITION)) return;
       const { body } = JSON.parse(raw) as SignedTransaction<'admission.verdict'> | SignedTransaction<'placement.transition'>;
       const { code, outcome } = (JSON.parse(statements[index]!) as Statement).predicate;
-      if (body.type === 'admission.verdict' && code === 'Admitted') this.#facts.set(body.payload.facts.object.uid, atFirst(body.payload.facts));
+      if (body.type === 'admission.verdict' && code === 'Admitted' && !this.#facts.get(body.payload.facts.object.uid)?.pod) this.#facts.set(body.payload.facts.object.uid, atFirst(body.payload.facts));
       if (body.type === 'placement.transition' && body.payload.to === 'Released' && outcome === 'applied') this.#facts.set(body.payload.podUid, undefined);
     });
   }

@@ -261,7 +261,7 @@ describe('a pod whose data may not go everywhere', () => {
 
 describe('large objects of a namespace that has no room for them', () => {
   const ALL = 2 ** 40;
-  const tolerations = Array.from({ length: 120 }, (_, number) => ({ key: `${'a'.repeat(60)}.example/taint-${number}`, value: 'b'.repeat(60), operator: 'Equal', effect: 'NoSchedule' }));
+  const tolerations = Array.from({ length: 120 }, (_, number) => ({ key: `${`${'a'.repeat(60)}.`.repeat(4)}example/taint-${number}`, value: 'b'.repeat(60), operator: 'Equal', effect: 'NoSchedule' }));
   const labels = Object.fromEntries(Array.from({ length: 200 }, (_, number) => [`${'a'.repeat(60)}.example/label-${number}`, 'b'.repeat(60)]));
   const template = (spec: object) => ({ spec: { template: { spec } } });
   const change = (resource: ResourceType, name: string, patch: object) => admin.patch(resource.path(name, 'payments'), 'application/merge-patch+json', patch);
@@ -277,7 +277,7 @@ describe('large objects of a namespace that has no room for them', () => {
       const events = () => admin.get<{ items: { message: string }[] }>('/api/v1/namespaces/payments/events', { fieldSelector: 'reason=TooLarge' });
       await soon(async () => expect((await events()).items[0]?.message).toContain('Workload payments/bulky is left aside'));
     });
-    await soon(() => expect(informers!.deployments.get('payments/bulky')).toHaveProperty('spec.template.spec.tolerations'));
+    await soon(async () => expect(await inPayments(RESOURCES.Deployment, 'bulky')).toHaveProperty('spec.template.spec.tolerations'));
     let pod!: Pod;
     await withoutRoom(async () => {
       await change(RESOURCES.Workload, 'bulky', { spec: { replicas: 1 } });

@@ -323,7 +323,7 @@ describe('a deed whose answer is lost', () => {
     const { journal, cutting } = leader();
     const deed = cutting('a');
     const done = journal.carryOut([{ ...deed, do: () => deed.do().then(() => Promise.reject(new KubeError('Unreachable', 0, 'no answer'))) }]);
-    return { state, outside, told, done };
+    return { state, outside, told, done, journal, deed };
   }
 
   it('is told though it is undone a moment later', async () => {
@@ -333,6 +333,16 @@ describe('a deed whose answer is lost', () => {
     state.cut.clear();
     await minutes(1);
     expect(told()).toEqual(['cut a']);
+  });
+
+  it('is told before the next that is done to its object, and beside a later one like it', async () => {
+    const { state, told, done, journal, deed } = lost();
+    await done;
+    await vi.advanceTimersByTimeAsync(100);
+    await journal.carryOut([{ ...deed, action: 'restored a', trace: { ...deed.trace, has: { metadata: { labels: { cut: null } } } }, do: async () => state.cut.delete('a') }]);
+    await journal.carryOut([deed]);
+    await minutes(1);
+    expect([told(), state.data]).toEqual([['cut a', 'restored a', 'cut a'], {}]);
   });
 
   it('is looked for again where the operator’s token was refused just then', async () => {

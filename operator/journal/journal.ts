@@ -9,7 +9,7 @@ import { PASSING } from '../../chain/client/submitter.js';
 import type { ChainClient, FinalisedResult } from '../../chain/client/types.js';
 import { describeError } from '../../kube/describeError.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
-import { isDeclined, isStatus } from '../../kube/kubeError.js';
+import { isDeclined, isDeclinedForGood } from '../../kube/kubeError.js';
 import { objectNamed } from '../../kube/objectNamed.js';
 import { RESOURCES } from '../../kube/kubeObject.js';
 import type { ChainWriter } from '../ledger/chainWriter.js';
@@ -59,6 +59,7 @@ const REMEMBERED_MS = 10 * 60_000;
 
 /** After a timeout it will come into a block, and what is refused for good is refused again. */
 const isSettled = (error: unknown): boolean => error instanceof ChainError && (error.code === 'Timeout' || (error.code === 'Refused' && !PASSING.has(error.details.refusal?.code ?? '')));
+const whatOf = ({ trace: { kind, namespace, name } }: Deed): string => `${kind} ${namespace}/${name}`;
 const sameness = ({ trace: { kind, namespace, name, uid, has } }: Deed): string => JSON.stringify([kind, namespace, name, uid, has]);
 
 export class Journal {
@@ -69,7 +70,7 @@ export class Journal {
   /** Those of them with a report that the next leader will not find. */
   readonly #unstored = new Set<string>();
   /** Those of one deed whose trace was there at once. */
-  readonly #seenDone = new Set<string>();
+  readonly #seenDone = new Map<string, Deed>();
   /** By trace, the entry that answers for it: a deed that is tried again leaves the same as the try before. */
   readonly #latest = boundedCache<string>(10_000, { ttl: REMEMBERED_MS });
   readonly #rounds = new Gate(1);
@@ -161,6 +162,7 @@ export class Journal {
   /** Returns what to call when it is known whether it was done. */
   #answerFor(id: string, deed: Deed): (isDone: boolean) => void {
     const same = sameness(deed);
+    this.#tellSeenBefore(deed);
     const before = this.#latest.get(same);
     this.#latest.set(same, id);
     return (isDone) => {
@@ -168,6 +170,17 @@ export class Journal {
       else if (before === undefined) this.#latest.delete(same);
       else this.#latest.set(same, before);
     };
+  }
+
+  /** What was seen done to the same object, and is not tried again by this deed: its receipt comes first. */
+  #tellSeenBefore(next: Deed): void {
+    for (const [id, deed] of this.#seenDone) {
+      if (whatOf(deed) !== whatOf(next) || sameness(deed) === sameness(next) || this.#latest.get(sameness(deed)) !== id) continue;
+      this.#seenDone.delete(id);
+      this.#owed.delete(id);
+      this.#busy.add(id);
+      this.#tell(id, reportOf([deed], true)).catch((error: unknown) => this.#failed(error));
+    }
   }
 
   /** The next leader would find their trace, and tell the deed again. */
@@ -180,7 +193,7 @@ export class Journal {
     this.#latest.set(sameness(deed), id);
     this.#owe(id, { deeds: asKept([deed]) });
     this.#later();
-    this.#isLeft(deed).then((isDone) => isDone && this.#owed.has(id) && this.#seenDone.add(id), () => undefined);
+    this.#isLeft(deed).then((isDone) => isDone && this.#owed.has(id) && this.#seenDone.set(id, deed), () => undefined);
   }
 
   async #tell(id: string, report: Report): Promise<FinalisedResult> {
@@ -250,7 +263,7 @@ export class Journal {
   #failed(error: unknown): void {
     const { code, message } = describeError(error);
     this.sources.logger.warn(`receipts that are owed: ${message}`, { code, owed: this.#owed.size });
-    if (!isDeclined(error) || isStatus(error, 401)) this.#later();
+    if (!isDeclinedForGood(error)) this.#later();
   }
 
   #later(): void {

@@ -3,7 +3,7 @@ import { Gate } from '../../api/gate.js';
 import type { JournalSignatures } from '../../chain/client/journalSignatures.js';
 import { describeError } from '../../kube/describeError.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
-import { isDeclined, isStatus } from '../../kube/kubeError.js';
+import { isDeclinedForGood } from '../../kube/kubeError.js';
 import { RESOURCES } from '../../kube/kubeObject.js';
 import type { Logger } from '../runtime/logger.js';
 
@@ -95,7 +95,7 @@ export class JournalStore {
         if (changes.size > 0) await this.api.patch(this.#path, 'application/merge-patch+json', { data: Object.fromEntries(changes) });
         return true;
       } catch (error) {
-        if (!isDeclined(error) || isStatus(error, 401)) this.#changes = new Map([...changes, ...this.#changes]);
+        if (!isDeclinedForGood(error)) this.#changes = new Map([...changes, ...this.#changes]);
         return this.#notWritten('JournalNotWritten', describeError(error).message);
       }
     }));

@@ -8,6 +8,7 @@ import { testGenesis } from '../../chain/ledger/testing/testGenesis.js';
 import { stateKeys, type NodeRecord, type SchedulingDecision } from '../../chain/types.js';
 import { KubeError } from '../../kube/kubeError.js';
 import type { Pod } from '../../kube/kubeObject.js';
+import { leanPod } from '../podCopy.js';
 import { createMetrics } from '../runtime/metrics.js';
 import { MemoryChain } from '../testing/memoryChain.js';
 import { NodeFull } from './nodeRoom.js';
@@ -77,12 +78,12 @@ it.each([
 });
 
 it('a pod with a deadline that was admitted by version 0.1.0 is placed all the same', async () => {
-  const pod = { metadata: { name: 'p', namespace: 'free', uid: 'u' }, spec: { schedulerName: 'enc-scheduler', containers: [], activeDeadlineSeconds: 60 } } as unknown as Pod;
+  const pod = { metadata: { name: 'p', namespace: 'free', uid: 'u' }, spec: { schedulerName: 'enc-scheduler', containers: [{ name: 'main', args: ['dropped from the copy'] }], activeDeadlineSeconds: 60 } } as unknown as Pod;
   const admitted = legacyPodSpecHash(pod);
   const answer = (specHash: string) => (specHash === admitted ? { outcome: 'failed', code: 'Waiting' } : { outcome: 'refused', code: 'SpecChanged' });
   const send = vi.fn(async (_type: string, { specHash }: { specHash: string }) => ({ reason: '', transactionId: 't', height: 1, ...answer(specHash) }));
   const failed = vi.fn(async () => undefined);
-  const sources = { isEnforced: () => true, pod: () => pod, chain: { send }, metrics: createMetrics(), waiting: new WaitingPods({ addAfter: () => undefined }, () => 0), show: { failed }, cure: () => undefined, lost: () => undefined };
+  const sources = { isEnforced: () => true, pod: () => leanPod(pod), api: { get: async () => pod }, chain: { send }, metrics: createMetrics(), waiting: new WaitingPods({ addAfter: () => undefined }, () => 0), show: { failed }, cure: () => undefined, lost: () => undefined };
   await new SchedulerReconciler(sources as unknown as SchedulerSources).reconcile('u');
   expect(send.mock.calls.map(([, { specHash }]) => specHash)).toEqual([podSpecHash(pod), admitted]);
 });

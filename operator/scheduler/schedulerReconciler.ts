@@ -18,7 +18,7 @@ import type { KubeApi } from '../../kube/kubeApi.js';
 import { isKubeError } from '../../kube/kubeError.js';
 import { RESOURCES, type Pod } from '../../kube/kubeObject.js';
 import { whyLeftOut } from '../../kube/largeObjects.js';
-import { isLean, isOutline, specHashOf } from '../podCopy.js';
+import { isOutline, specHashOf } from '../podCopy.js';
 import type { OperatorMetrics } from '../runtime/metrics.js';
 import { bindPod } from './bindPod.js';
 import { ClaimUsers } from './claimUsers.js';
@@ -208,7 +208,7 @@ export class SchedulerReconciler implements Reconciler {
     });
     const told = volumes.length > 0 && (await this.#version.isSecond()) ? { volumes } : {};
     const ask = (specHash: string) => chain.send('placement.request', { podUid: uid, specHash, attempt: waiting.attempts(uid), ...told });
-    const whole = async () => (isLean(pod) && (await this.#present(pod))) || pod;
+    const whole = async () => (await this.#present(pod)) ?? pod;
     let result = await ask(specHashOf(pod) ?? podSpecHash(await whole()));
     // Admitted before an upgrade from version 0.1.0, it may wait still.
     const older = result.code === 'SpecChanged' ? legacyPodSpecHash(await whole()) : undefined;

@@ -109,7 +109,7 @@ export async function gather(
   const { name, namespace } = object.metadata;
   const { value: record } = await client.getState<WorkloadRecord>(stateKeys.workload(namespace, name), minHeight === undefined ? {} : { minHeight });
   const children = object.spec.kind === 'Deployment' ? deployments : jobs;
-  const unread = children.whyUnread(namespace);
+  const unread = children.whyUnread(namespace, name);
   if (unread !== undefined) throw new KubeError('Unreadable', 0, unread);
   const child = children.get(key);
   const set = client.policySet();
