@@ -7,18 +7,21 @@ const BYTES_OF_VALUE = 64;
 const ORDINARY_BYTES = 64 * 1024;
 /** A namespace has this much whatever the others have taken. */
 const LEAST_BYTES = 2 ** 20;
-const SHARE_OF_HEAP = 0.25;
+const SHARE_OF_HEAP = 0.2;
+
+/** One character beyond Latin-1 makes all of a text take two bytes each. */
+const bytesOfText = ({ length }: string): number => (length > BYTES_OF_VALUE ? 2 * length : length);
 
 /** Bytes that parsed JSON of any depth takes of the heap, by an estimate: about twice too much for ordinary objects. */
 export function heapBytesOf(json: unknown): number {
   let bytes = 0;
   for (const open = [json]; open.length > 0; ) {
     const value = open.pop();
-    bytes += BYTES_OF_VALUE + (typeof value === 'string' ? value.length : 0);
+    bytes += BYTES_OF_VALUE + (typeof value === 'string' ? bytesOfText(value) : 0);
     if (Array.isArray(value)) for (const member of value) open.push(member);
     else if (typeof value === 'object' && value !== null) {
       for (const [key, member] of Object.entries(value)) {
-        bytes += key.length;
+        bytes += bytesOfText(key);
         open.push(member);
       }
     }
@@ -26,8 +29,8 @@ export function heapBytesOf(json: unknown): number {
   return bytes;
 }
 
-/** Bytes beyond an ordinary object's; 0 for one of these. */
-export const excessOf = (json: unknown): number => Math.max(0, heapBytesOf(json) - ORDINARY_BYTES);
+/** Bytes beyond an ordinary object's; 0 for one of these. `besides`: bytes that are held elsewhere for its sake. */
+export const excessOf = (json: unknown, besides = 0): number => Math.max(0, heapBytesOf(json) + besides - ORDINARY_BYTES);
 
 /** A namespace may hold as much as is left for all the others, so that the first takes half at most (Choudhury and Hahne, Dynamic Queue Length Thresholds, 1998). */
 export class Allowance {

@@ -259,7 +259,7 @@ export class Informer<T extends KubeObject> {
     // One that fails half way has given room to objects that the copy does not have.
     this.#resourceVersion = '';
     const { items, resourceVersion, unread } = await readableList(this.#listing, this.#unread, (item: T): [string, T | undefined] => {
-      const object = this.#kept({ apiVersion: this.resource.apiVersion, kind: this.resource.kind, ...item });
+      const object = this.#kept({ apiVersion: this.resource.apiVersion, kind: this.resource.kind, ...item }, true);
       const known = this.#objects.get(keyOf(item));
       // A second copy of a large cluster may not fit the memory.
       return [keyOf(item), isSame(known, object) ? known : object];
@@ -308,10 +308,10 @@ export class Informer<T extends KubeObject> {
   }
 
   /** Undefined where it is left out. */
-  #kept(whole: T): T | undefined {
+  #kept(whole: T, isListed = false): T | undefined {
     if (!this.options.keepsManagers) delete (whole.metadata as { managedFields?: unknown }).managedFields;
     const object = this.options.transform?.(whole) ?? whole;
-    return this.#large ? this.#large.admit(object, this.#objects.has(keyOf(object))) : object;
+    return this.#large ? this.#large.admit(object, this.#objects.has(keyOf(object)), isListed) : object;
   }
 
   #take(whole: T): void {

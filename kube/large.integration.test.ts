@@ -54,14 +54,14 @@ it('a watch leaves out those that there is no room for, says so, and reads them 
   await informer.start();
   const seen = () => expect.poll(() => informer.list().map(keyOf).sort(), { timeout: 40_000 });
   const large = (...numbers: number[]) => numbers.map((number) => `heavy/large-${number}`);
-  await seen().toEqual([...large(10, 11, 12, 13, 14), 'heavy/ordinary', 'neighbour/large']);
-  expect([informer.whyUnread('heavy'), informer.whyUnread('neighbour')]).toEqual([expect.stringContaining('NetworkPolicy heavy/large-15 is left aside'), undefined]);
+  await seen().toEqual([...large(10, 11), 'heavy/ordinary', 'neighbour/large']);
+  expect([informer.whyUnread('heavy'), informer.whyUnread('neighbour')]).toEqual([expect.stringContaining('NetworkPolicy heavy/large-12 is left aside'), undefined]);
   expect(warn.mock.calls).toEqual([[informer.whyUnread('heavy'), expect.objectContaining({ code: 'TooLarge' })]]);
 
   await api.patch(resource.path('ordinary', 'heavy'), 'application/merge-patch+json', { metadata: LARGE });
-  await seen().toEqual([...large(10, 11, 12, 13, 14), 'neighbour/large']);
+  await seen().toEqual([...large(10, 11), 'neighbour/large']);
 
-  for (let number = 0; number < COUNT - 2; number++) await api.delete(resource.path(`large-${number + 10}`, 'heavy'));
-  await seen().toEqual([...large(28, 29), 'heavy/ordinary', 'neighbour/large']);
+  for (let number = 0; number < COUNT - 1; number++) await api.delete(resource.path(`large-${number + 10}`, 'heavy'));
+  await seen().toEqual([...large(29), 'heavy/ordinary', 'neighbour/large']);
   expect([informer.whyUnread('heavy'), told]).toEqual([undefined, ['heavy', 'heavy']]);
 }, 90_000);

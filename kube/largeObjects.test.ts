@@ -6,14 +6,14 @@ import type { KubeObject } from './kubeObject.js';
 import { LargeObjects, type Rationing } from './largeObjects.js';
 
 const [KB, MB] = [2 ** 10, 2 ** 20];
-const sized = (namespace: string, name: string, bytes: number): KubeObject => ({ metadata: { namespace, name, annotations: { text: 'x'.repeat(bytes) } } });
+const sized = (namespace: string, name: string, bytes: number): KubeObject => ({ metadata: { namespace, name, annotations: { text: 'x'.repeat(bytes / 2) } } });
 
 function copyWith(bytes: number, more: Partial<Rationing<KubeObject>> = {}) {
   const [held, changed] = [new Map<string, KubeObject>(), vi.fn()];
   const large = new LargeObjects({ allowance: new Allowance(bytes), ...more }, changed);
-  const put = (namespace: string, name: string, size: number): boolean => {
+  const put = (namespace: string, name: string, size: number, isListed = false): boolean => {
     const [key, object] = [`${namespace}/${name}`, sized(namespace, name, size)];
-    const kept = large.admit(object, held.has(key));
+    const kept = large.admit(object, held.has(key), isListed);
     if (kept) held.set(key, kept);
     else held.delete(key);
     return kept === object;
@@ -48,6 +48,12 @@ it('holds an outline in place of what is left out, and what is needed whole', ()
   const { put, held } = copyWith(0, { outlineOf: ({ metadata: { name } }) => ({ metadata: { name } }), isNeeded: ({ metadata }) => metadata.name === 'needed' });
   expect([put('a', 'needed', 2 * MB), put('a', 'other', 100 * KB), put('a', 'other', 100 * KB)]).toEqual([true, false, false]);
   expect(held.get('a/other')).toEqual({ metadata: { name: 'other' } });
+});
+
+it('gives those that can wait no room before a list has told of those that are needed', () => {
+  const { put, large } = copyWith(0, { isNeeded: ({ metadata }) => metadata.name === 'placed', canWait: ({ metadata }) => metadata.name === 'pending' });
+  expect([put('a', 'pending', 700 * KB, true), large.isDue(large.leftOut()[0]!)]).toEqual([false, true]);
+  expect([put('a', 'placed', 700 * KB, true), large.isDue(large.leftOut()[0]!)]).toEqual([true, false]);
 });
 
 it('tells when a namespace begins and ceases to lack some, and which are due once there is room', () => {

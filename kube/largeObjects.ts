@@ -9,6 +9,10 @@ export interface Rationing<T> {
   outlineOf?: (object: T) => T;
   /** Such a one is held also where there is no room. */
   isNeeded?: (object: T) => boolean;
+  /** Such a one gets no room while a list is read, for those that are needed may be yet to come. */
+  canWait?: (object: T) => boolean;
+  /** Bytes that are held elsewhere for its sake. */
+  besides?: (object: T) => number;
 }
 
 export interface Large {
@@ -41,14 +45,14 @@ export class LargeObjects<T extends KubeObject> {
   ) {}
 
   /** What is to be held of this version of the object. `isKnown`: something is held of an earlier one. */
-  admit(object: T, isKnown: boolean): T | undefined {
-    const { allowance, outlineOf, isNeeded } = this.rationing;
+  admit(object: T, isKnown: boolean, isListed = false): T | undefined {
+    const { outlineOf, besides } = this.rationing;
     const { namespace = '', name, uid = '', resourceVersion = '' } = object.metadata;
-    const [key, bytes] = [keyOf(object), excessOf(object)];
+    const [key, bytes] = [keyOf(object), excessOf(object, besides?.(object))];
     const before = this.#all.get(key);
     const { granted, isHeld: wasHeld } = before ?? { granted: 0, isHeld: isKnown };
     const stays = wasHeld && bytes <= granted + SLACK_BYTES;
-    const isHeld = bytes === 0 || stays || allowance.hasRoom(namespace, bytes - heldOf(before)) || isNeeded?.(object) === true;
+    const isHeld = bytes === 0 || stays || this.#takes(object, bytes - heldOf(before), isListed);
     this.#replace(key, bytes === 0 ? undefined : { namespace, name, uid, resourceVersion, bytes, isHeld, granted: stays ? Math.min(granted, bytes) : bytes });
     return isHeld ? object : outlineOf?.(object);
   }
@@ -75,6 +79,12 @@ export class LargeObjects<T extends KubeObject> {
   /** Whether this version is still left out, and need not be. */
   isDue(large: Large): boolean {
     return this.#leftOut.get(large.namespace)?.has(large) === true && this.rationing.allowance.hasRoom(large.namespace, large.bytes);
+  }
+
+  #takes(object: T, bytes: number, isListed: boolean): boolean {
+    const { allowance, isNeeded, canWait } = this.rationing;
+    if (isNeeded?.(object)) return true;
+    return !(isListed && canWait?.(object)) && allowance.hasRoom(object.metadata.namespace ?? '', bytes);
   }
 
   #replace(key: string, large: Large | undefined): void {

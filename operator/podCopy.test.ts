@@ -2,11 +2,12 @@
 import { expect, it } from 'vitest';
 import { LABELS, RUNTIME_LABELS, SCHEDULER_NAME } from '../api/labels.js';
 import { podSpecHash } from '../chain/client/podSpecHash.js';
-import { excessOf } from '../kube/allowance.js';
+import { Allowance, excessOf } from '../kube/allowance.js';
 import type { Pod } from '../kube/kubeObject.js';
+import { LargeObjects } from '../kube/largeObjects.js';
 import { imagesOf } from '../policy/pod/podFacts.js';
 import { heldByOthers } from './node/heldByOthers.js';
-import { annotationBytesOf, isOutline, leanPod, outlineOf, specHashOf } from './podCopy.js';
+import { annotationBytesOf, isOutline, leanPod, outlineOf, podCopy, specHashOf } from './podCopy.js';
 
 const LONG = 'x'.repeat(100_000);
 const many = <T>(make: (number: number) => T, length = 2_000): T[] => Array.from({ length }, (_, number) => make(number));
@@ -44,6 +45,13 @@ it('drops what is not read, and keeps its hash and how many annotations it has',
 it('has no hash of a spec that has none, and does not throw', () => {
   const deep: unknown = JSON.parse('['.repeat(9_000) + ']'.repeat(9_000));
   expect(specHashOf(leanPod({ ...talkative, spec: { ...talkative.spec, deep } }))).toBeUndefined();
+});
+
+it('counts what its verdict holds of the parts that were dropped', () => {
+  const livenessProbe = { httpGet: { host: LONG } };
+  const lean = leanPod({ ...talkative, spec: { schedulerName: SCHEDULER_NAME, containers: many((number) => ({ name: `c${number}`, livenessProbe }), 10) } });
+  const kept = new LargeObjects(podCopy(new Allowance(0)).rationing!, () => undefined).admit(lean, false);
+  expect([excessOf(lean), isOutline(kept!)]).toEqual([0, true]);
 });
 
 it('is outlined as who it is, where, and what it holds there', () => {

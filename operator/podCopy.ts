@@ -6,22 +6,23 @@ import { podSpecHash } from '../chain/client/podSpecHash.js';
 import { heapBytesOf, type Allowance } from '../kube/allowance.js';
 import type { InformerOptions } from '../kube/informer.js';
 import type { ContainerStatus, Pod } from '../kube/kubeObject.js';
-import { extendedRequests } from '../policy/pod/effectiveRequests.js';
+import { containerFacts } from '../policy/pod/containerFacts.js';
+import { extendedNames } from '../policy/pod/effectiveRequests.js';
 import { MIRROR_ANNOTATION } from '../policy/pod/podGuards.js';
 import type { ContainerLike, PodSpecLike } from '../policy/pod/podLike.js';
 import { heldByOthers } from './node/heldByOthers.js';
 
 interface PodCopy extends Pod {
-  /** What is known of the parts that were dropped. */
-  whole?: { annotationBytes: number; specHash: string | undefined };
+  /** What is known of the parts that were dropped. `verdictBytes`: of the heap, what can be large in what it was admitted with. */
+  whole?: { annotationBytes: number; specHash: string | undefined; verdictBytes: number };
   isOutline?: true;
 }
 
 const CONDITIONS = ['Ready', 'PodScheduled'];
 const OWN_LABELS: readonly string[] = [...Object.values(LABELS), ...Object.values(RUNTIME_LABELS)];
 const MOST_OWNERS = 8;
-/** Of an outline. */
-const MOST_PORTS = 64;
+/** Host ports of an outline, and kinds of devices. */
+const MOST_HELD = 64;
 const SMALL_BYTES = 2_048;
 
 const isSmall = (value: unknown): boolean => heapBytesOf(value) <= SMALL_BYTES;
@@ -32,8 +33,7 @@ const changed = <T extends object>(all: T, changes: { [K in keyof T]?: (value: N
   return copy;
 };
 
-/** What they ask of security is in a verdict, and so has to count. */
-const leanContainers = (containers: ContainerLike[]) => containers.map((one) => only(one, ['name', 'image', 'restartPolicy', 'resources', 'ports', 'securityContext']));
+const leanContainers = (containers: ContainerLike[]) => containers.map((one) => only(one, ['name', 'image', 'restartPolicy', 'resources', 'ports']));
 const leanVolumes = (volumes: NonNullable<PodSpecLike['volumes']>) =>
   volumes.flatMap(({ name = '', persistentVolumeClaim, image, ephemeral }) => (persistentVolumeClaim || image || ephemeral ? having({ name, persistentVolumeClaim, image, ephemeral: ephemeral && {} }, (_, value) => value !== undefined) : []));
 const leanStatuses = (statuses: ContainerStatus[]) => statuses.map((one) => only(one, ['name', 'allocatedResources', 'resources', ...(one.state?.waiting ? ['state'] : [])]));
@@ -61,21 +61,23 @@ export const specHashOf = (pod: PodCopy): string | undefined => (pod.whole ? pod
 export const isOutline = (pod: PodCopy): boolean => pod.isOutline === true;
 
 export function leanPod(pod: Pod): PodCopy {
-  const isToPlace = pod.spec.schedulerName === SCHEDULER_NAME && pod.spec.nodeName === undefined;
+  const isOurs = pod.spec.schedulerName === SCHEDULER_NAME;
+  const specHash = isOurs && pod.spec.nodeName === undefined ? orNothing(() => podSpecHash(pod)) : undefined;
+  const verdictBytes = isOurs ? heapBytesOf([orNothing(() => containerFacts(pod.spec as PodSpecLike)), pod.spec['affinity']]) : 0;
   const lean = changed(pod, {
     metadata: (metadata) => changed(metadata, { annotations: (all) => having(all, isOwnAnnotation), ownerReferences: leanOwners, finalizers: (all) => all.slice(0, 1) }),
     spec: (spec) => changed(spec as Pick<PodSpecLike, 'containers' | 'initContainers' | 'ephemeralContainers' | 'volumes'>, { containers: leanContainers, initContainers: leanContainers, ephemeralContainers: leanContainers, volumes: leanVolumes }),
     status: (status) => changed(status, { conditions: (all) => all.filter(({ type }) => CONDITIONS.includes(type)), containerStatuses: leanStatuses, initContainerStatuses: leanStatuses }),
   });
-  return { ...lean, whole: { annotationBytes: annotationBytesOf(pod), specHash: isToPlace ? orNothing(() => podSpecHash(pod)) : undefined } };
+  return { ...lean, whole: { annotationBytes: annotationBytesOf(pod), specHash, verdictBytes } };
 }
 
 /** As one container. */
 function heldBy(pod: Pod): ContainerLike {
-  const devices = Object.keys(orNothing(() => extendedRequests(pod.spec as PodSpecLike)) ?? {});
+  const devices = extendedNames(pod.spec as PodSpecLike).slice(0, MOST_HELD);
   const { cpuMillis, memoryBytes, storageBytes, extended, hostPorts = [] } = heldByOthers([pod], devices);
   const requests = { ...extended, cpu: `${cpuMillis}m`, memory: memoryBytes, 'ephemeral-storage': storageBytes };
-  return { name: '', resources: { requests }, ports: hostPorts.slice(0, MOST_PORTS).map((hostPort) => ({ hostPort })) };
+  return { name: '', resources: { requests }, ports: hostPorts.slice(0, MOST_HELD).map((hostPort) => ({ hostPort })) };
 }
 
 /** Of a lean pod: who it is, where, and what it holds there. */
@@ -83,7 +85,7 @@ export function outlineOf(pod: Pod): PodCopy {
   const small = <T extends object>(all: T, keys: readonly string[]) => having(all, (key, value) => keys.includes(key) && isSmall(value));
   const outline = changed(pod, {
     metadata: (metadata) => changed(metadata, { labels: (all) => only(all, OWN_LABELS), annotations: (all) => small(all, [MIRROR_ANNOTATION]) }),
-    spec: (spec) => ({ ...small(spec, ['nodeName', 'schedulerName', 'terminationGracePeriodSeconds']), containers: [heldBy(pod)] }),
+    spec: (spec) => ({ ...small(spec, ['nodeName', 'schedulerName', 'terminationGracePeriodSeconds']), containers: spec.nodeName === undefined ? [] : [heldBy(pod)] }),
     status: (status) => small(status, ['phase', 'reason', 'conditions']),
   });
   return { ...outline, isOutline: true };
@@ -92,4 +94,7 @@ export function outlineOf(pod: Pod): PodCopy {
 /** The operator has placed it, which it does only where there is room: nobody else can write that label. */
 const isPlaced = ({ metadata }: Pod): boolean => metadata.labels?.[RUNTIME_LABELS.region] !== undefined;
 
-export const podCopy = (allowance: Allowance): InformerOptions<Pod> => ({ transform: leanPod, rationing: { allowance, outlineOf, isNeeded: isPlaced } });
+export const podCopy = (allowance: Allowance): InformerOptions<Pod> => ({
+  transform: leanPod,
+  rationing: { allowance, outlineOf, isNeeded: isPlaced, canWait: ({ spec }) => spec.nodeName === undefined, besides: ({ whole }: PodCopy) => whole?.verdictBytes ?? 0 },
+});

@@ -16,7 +16,10 @@ const MOST_EXTENDED = 64;
 
 /** Of one resource. Throws QuantityError. */
 export function effectiveRequest(spec: PodSpecLike, resource: string, scale: 0 | 3): number {
-  const read = (list: ResourceList | undefined) => parseQuantity(list?.[resource] ?? 0, scale);
+  const read = (list: ResourceList | undefined) => {
+    const amount = list?.[resource] ?? 0;
+    return amount === 0 ? 0 : parseQuantity(amount, scale);
+  };
   // A limit without a request is the request (API defaulting does so too).
   const asks = ({ resources }: ContainerLike) => read(resources?.requests?.[resource] === undefined ? resources?.limits : resources.requests);
   let sidecars = 0;
@@ -38,11 +41,16 @@ export function effectiveRequests(spec: PodSpecLike): Requests {
   return { cpuMillis: effectiveRequest(spec, 'cpu', 3), memoryBytes: effectiveRequest(spec, 'memory', 0), storageBytes: effectiveRequest(spec, 'ephemeral-storage', 0) };
 }
 
-/** Resources besides cpu, memory and storage, as nvidia.com/gpu; by name, none that is zero. Throws QuantityError. */
-export function extendedRequests(spec: PodSpecLike): Record<string, number> {
+/** Of the resources besides cpu, memory and storage that it names, as nvidia.com/gpu; sorted. */
+export function extendedNames(spec: PodSpecLike): string[] {
   const containers = [...(spec.initContainers ?? []), ...(spec.containers ?? [])];
   const lists = [...containers.flatMap(({ resources }) => [resources?.requests, resources?.limits]), spec.resources?.requests, spec.overhead];
-  const names = [...new Set(lists.flatMap((list) => Object.keys(list ?? {})))].filter((name) => !ORDINARY.includes(name)).toSorted();
+  return [...new Set(lists.flatMap((list) => Object.keys(list ?? {})))].filter((name) => !ORDINARY.includes(name)).toSorted();
+}
+
+/** By name, none that is zero. Throws QuantityError. */
+export function extendedRequests(spec: PodSpecLike): Record<string, number> {
+  const names = extendedNames(spec);
   if (names.length > MOST_EXTENDED) throw new QuantityError(`${names.length} different resources`);
   return Object.fromEntries(names.map((name): [string, number] => [name, effectiveRequest(spec, name, 0)]).filter(([, amount]) => amount > 0));
 }
