@@ -220,6 +220,7 @@ export class Journal {
     const done: Deed[] = [];
     const isOurs = (deed: Deed) => (this.#latest.get(sameness(deed)) ?? id) === id;
     for (const deed of deeds) if (isOurs(deed) && (this.#seenDone.has(id) || (await this.#isLeft(deed))) && isOurs(deed)) done.push(deed);
+    this.#seenDone.delete(id);
     if (done.length === 0) this.#strike(id);
     else this.#owe(id, { report: reportOf(done, true) });
   }
