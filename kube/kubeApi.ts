@@ -87,8 +87,13 @@ export function pathOn(server: URL, path: string, query: Query = {}): string {
 
 const tooLong = (what: string, longest: number, unit = 'characters') => new KubeError('TooLong', 0, `${what} more than ${longest} ${unit}`);
 
+const beyondBytes = (longest: number) => () => tooLong('the answer has', longest, 'bytes');
+
+/** Of what failed while an answer was read. */
+const brokeOff = (request: string, cause: unknown): KubeError => (cause instanceof KubeError ? cause : new KubeError('Unreachable', 0, `${request}: the answer broke off`, { cause }));
+
 /** Rejects with KubeError 'TooLong'. */
-const readAll = (answer: IncomingMessage, longest = constants.MAX_STRING_LENGTH): Promise<string> => readBody(answer, longest, () => tooLong('the answer has', longest, 'bytes'));
+const readAll = (answer: IncomingMessage, longest = constants.MAX_STRING_LENGTH): Promise<string> => readBody(answer, longest, beyondBytes(longest));
 
 /** Each line as it comes; what no line break has ended yet is none. Rejects with KubeError 'TooLong' after so many characters. */
 export async function eachLine(chunks: AsyncIterable<string>, onLine: (line: string) => void, longest = Infinity): Promise<void> {
@@ -235,8 +240,7 @@ export class HttpsKubeApi implements KubeApi {
     try {
       text = await (longest === undefined ? this.#inTurn(answer, readAll(answer)) : readAll(answer, longest));
     } catch (cause) {
-      if (cause instanceof KubeError) throw cause;
-      throw new KubeError('Unreachable', 0, `${method} ${path}: the answer broke off`, { cause });
+      throw brokeOff(`${method} ${path}`, cause);
     }
     const status = answer.statusCode ?? 0;
     const seconds = Number(answer.headers['retry-after']);
@@ -291,8 +295,7 @@ export class HttpsKubeApi implements KubeApi {
     try {
       await eachLine(answer.setEncoding('utf8'), onLine, LONGEST_TEXT);
     } catch (cause) {
-      if (cause instanceof KubeError) throw cause;
-      throw new KubeError('Unreachable', 0, `GET ${path}: the answer broke off`, { cause });
+      throw brokeOff(`GET ${path}`, cause);
     }
     return found;
   }
@@ -301,9 +304,8 @@ export class HttpsKubeApi implements KubeApi {
     const answer = await this.#open('GET', pathOn(this.#server, path, query), { accept });
     // Its Status is of that type, too.
     if (answer.statusCode !== 200) throw KubeError.fromAnswer(`GET ${path}`, answer.resume().statusCode ?? 0, '');
-    return readBytes(answer, longest, () => tooLong('the answer has', longest, 'bytes')).catch((cause: unknown) => {
-      if (cause instanceof KubeError) throw cause;
-      throw new KubeError('Unreachable', 0, `GET ${path}: the answer broke off`, { cause });
+    return readBytes(answer, longest, beyondBytes(longest)).catch((cause: unknown) => {
+      throw brokeOff(`GET ${path}`, cause);
     });
   }
 

@@ -3,6 +3,7 @@ import { readFile } from 'node:fs/promises';
 import type { RequestOptions } from 'node:https';
 import { createRequire } from 'node:module';
 import path from 'node:path';
+import { having } from '../api/only.js';
 import type { KubeConfig } from '@kubernetes/client-node';
 import type * as Yaml from 'yaml';
 import type { KubeAccess } from './kubeApi.js';
@@ -56,7 +57,7 @@ export function readKubeconfig(text: string, folder: string): KubeconfigAccess {
 }
 
 /** To kubectl, a member that is left empty is none. */
-const filled = <T extends object>(part: T | undefined): Partial<T> => Object.fromEntries(Object.entries(part ?? {}).filter(([, value]) => value !== null && value !== '')) as Partial<T>;
+const filled = <T extends object>(part: T | undefined): Partial<T> => having<Partial<T>>(part ?? {}, (_, value) => value !== null && value !== '');
 
 function currentContext(text: string): { context: { namespace?: string }; cluster: Cluster; user: User } {
   try {

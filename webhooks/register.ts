@@ -1,5 +1,6 @@
 // Makes the webhook configurations from the registry and keeps them as they should be in the API server.
 import { CONTROL_PLANE_NAMESPACES, GROUP, NAME_LABEL, PERSONAL_NAMESPACE } from '../api/labels.js';
+import { having } from '../api/only.js';
 import type { KubeApi } from '../kube/kubeApi.js';
 import { RESOURCES } from '../kube/kubeObject.js';
 import { serverSideApply } from '../kube/serverSideApply.js';
@@ -197,7 +198,7 @@ export function watchedConfigurations(reachable: Reachable, known: Known, regist
 
 /** Only to be compared. */
 export function withAnyAuthority(one: Hooked): Hooked {
-  const addressOf = (clientConfig: unknown) => Object.fromEntries(Object.entries(clientConfig as object).filter(([key]) => key !== 'caBundle'));
+  const addressOf = (clientConfig: unknown) => having(clientConfig as object, (key) => key !== 'caBundle');
   return { ...one, webhooks: one.webhooks!.map((hook) => ({ ...hook, clientConfig: addressOf(hook['clientConfig']) })) };
 }
 

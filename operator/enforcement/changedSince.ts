@@ -1,12 +1,13 @@
 // What of a running pod is not as its verdict let it in. Admission lets nobody change that, so it was changed past it, as while somebody had opened its configuration. Pure.
 import { isDeepStrictEqual } from 'node:util';
 import { GROUP } from '../../api/labels.js';
+import { having } from '../../api/only.js';
 import { containerImagesOf, imagesOf } from '../../policy/pod/podFacts.js';
 import type { PodSpecLike } from '../../policy/pod/podLike.js';
 import type { PodFacts } from '../../policy/types.js';
 import type { Pod } from '../../kube/kubeObject.js';
 
-const ownLabels = (labels: Readonly<Record<string, string>> = {}) => Object.fromEntries(Object.entries(labels).filter(([key]) => key.startsWith(`${GROUP}/`)));
+const ownLabels = (labels: Readonly<Record<string, string>> = {}) => having(labels, (key) => key.startsWith(`${GROUP}/`));
 
 /** undefined: nothing. Only what no version of Kubernetes fills in by itself is compared. */
 export function changedSince(admitted: Pick<PodFacts, 'images' | 'labels'>, { metadata, spec }: Pod): string | undefined {

@@ -1,5 +1,6 @@
 // A running pod's labels as policies see them. Pure.
 import { GROUP, LABELS, RUNTIME_LABELS } from '../../api/labels.js';
+import { having } from '../../api/only.js';
 import type { Pod } from '../../kube/kubeObject.js';
 import type { AdmissionFacts } from '../../policy/types.js';
 import { TEMPLATE_HASHES } from './decide.js';
@@ -7,7 +8,7 @@ import { TEMPLATE_HASHES } from './decide.js';
 const PLACE_LABELS: readonly string[] = [LABELS.region, LABELS.zone];
 
 /** Without those by which the operator enforces. */
-export const ownLabels = ({ metadata: { labels = {} } }: Pod): Record<string, string> => Object.fromEntries(Object.entries(labels).filter(([key]) => !key.startsWith(`runtime.${GROUP}/`)));
+export const ownLabels = ({ metadata: { labels = {} } }: Pod): Record<string, string> => having(labels, (key) => !key.startsWith(`runtime.${GROUP}/`));
 
 /** The API server adds them when a pod is bound. */
 export const placeLabels = ({ metadata: { labels = {} } }: Pod): Record<string, string> =>

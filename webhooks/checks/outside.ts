@@ -1,5 +1,6 @@
 // What is asked where nothing is enforced: that pods stay out of the nodes that enforced ones run on; and of the control plane's own ground, a receipt of who reaches in.
 import { EXEMPT_NAMESPACES, SYSTEM_NAMESPACE } from '../../api/labels.js';
+import { having } from '../../api/only.js';
 import { compilePolicySet } from '../../policy/compiledPolicySet.js';
 import { MOST_LABELS } from '../../policy/expressionVariables.js';
 import { keysOf } from '../../policy/labelSelector.js';
@@ -27,7 +28,7 @@ export const refusesHostAccess = (namespace: string, context: Pick<CheckContext,
 function enforcingLabels(labels: Labels, { client }: CheckContext): Labels {
   const selectors = compilePolicySet(client.policySet()).clusters.map(({ spec }) => spec.enforcedNamespaceSelector);
   const keys = new Set(selectors.flatMap(keysOf));
-  return Object.fromEntries(Object.entries(labels).filter(([key]) => keys.has(key)));
+  return having(labels, (key) => keys.has(key));
 }
 
 const labelsOutside = async (namespace: string, context: CheckContext) => (EXEMPT_NAMESPACES.includes(namespace) ? {} : enforcingLabels(await context.namespaceLabels(namespace), context));
