@@ -3,7 +3,7 @@ import { getHeapStatistics } from 'node:v8';
 
 /** A bare `{}` in a list takes so much. */
 const BYTES_OF_VALUE = 64;
-/** So much of each object is not counted: a Workload with four containers and a hundred variables has about that. */
+/** So much of each object is not counted: enough for most Workloads with sidecars. */
 const ORDINARY_BYTES = 64 * 1024;
 /** A namespace has this much whatever the others have taken. */
 const LEAST_BYTES = 2 ** 20;
@@ -12,7 +12,7 @@ const SHARE_OF_HEAP = 0.2;
 /** One character beyond Latin-1 makes all of a text take two bytes each. */
 const bytesOfText = ({ length }: string): number => (length > BYTES_OF_VALUE ? 2 * length : length);
 
-/** Bytes that parsed JSON of any depth takes of the heap, by an estimate: about twice too much for ordinary objects. */
+/** Bytes that parsed JSON of any depth takes of the heap, by an estimate that is too high for ordinary objects. */
 export function heapBytesOf(json: unknown): number {
   let bytes = 0;
   for (const open = [json]; open.length > 0; ) {
