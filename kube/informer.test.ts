@@ -282,6 +282,20 @@ describe('catching up', () => {
     expect(informer.get('missed')).toBeDefined();
   });
 
+  it('is over with a change that is newer than the new watch, though more keep coming', async () => {
+    const caughtUp = async (version: string) => {
+      const { informer, say } = makeInformer([{ items: [], version: '10' }], [], undefined, '14');
+      await informer.start();
+      await expect.poll(() => informer.following).toBe(true);
+      const changing = setInterval(() => say({ type: 'MODIFIED', object: node('busy', version) }), 5);
+      await informer.catchUp(5_000).finally(() => clearInterval(changing));
+      return version;
+    };
+    const both = [caughtUp('13'), caughtUp('15')];
+    expect(await Promise.race(both)).toBe('15');
+    await Promise.all(both);
+  });
+
   it('waits for a list where the new watch is told that it is too old', async () => {
     const { informer } = makeInformer([{ items: [node('a', '1')], version: '10' }, { items: [], version: '20' }], [{}, { end: gone }]);
     await informer.start();

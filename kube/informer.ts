@@ -46,7 +46,7 @@ const QUIET_MS = 75_000;
 const RETRY = { baseMs: 200, maxMs: 10_000 };
 /** A watch that ends sooner than this did not work, whatever it ended with. */
 const LASTING_MS = 5_000;
-/** What a watch has missed comes as soon as it begins: it is over after a pause of this length, or after so many lengths without one. */
+/** What a watch has missed comes as soon as it begins: it is over with a change that is newer than the watch, after a pause of this length, or after so many lengths without one. */
 const BACKLOG = { pauseMs: 100, most: 10 };
 const EXPIRED = ['Expired', 'Gone'];
 /** No answer, or that of an API server that is busy or just starting. */
@@ -76,6 +76,8 @@ export class Informer<T extends KubeObject> {
   readonly #firstAnswer = new Promise<void>((resolve) => (this.#tellAnswered = resolve));
   #running: Promise<void> | undefined;
   #resourceVersion = '';
+  /** The API server's, when the watch was last begun again. */
+  #latest = { version: 0n, askedAt: -Infinity };
   #synced = false;
   #unread: string[] = [];
   #following = false;
@@ -165,7 +167,7 @@ export class Informer<T extends KubeObject> {
     for (let seen: number | undefined, busy = 0; performance.now() < began + withinMs && !this.#abort.signal.aborted; ) {
       await sleep(BACKLOG.pauseMs);
       const lines = this.#following && this.#counts.watches > before ? this.#counts.lines : undefined;
-      if (this.#isUndefined || this.#listedAt > began || (lines !== undefined && (lines === seen || ++busy > BACKLOG.most))) return true;
+      if (this.#isUndefined || this.#listedAt > began || (lines !== undefined && (this.#hasAllUntil(began) || lines === seen || ++busy > BACKLOG.most))) return true;
       seen = lines;
     }
     return false;
@@ -220,13 +222,19 @@ export class Informer<T extends KubeObject> {
   /** After etcd was restored from a backup, a watch from a version that is still to come would tell nothing until then. */
   async #wentBack(): Promise<boolean> {
     try {
+      const askedAt = performance.now();
       const { metadata }: KubeList<T> = await this.api.get(this.resource.collection, { ...this.#query, limit: 1 });
-      return BigInt(metadata.resourceVersion ?? 0) < BigInt(this.#resourceVersion);
+      this.#latest = { version: BigInt(metadata.resourceVersion ?? 0), askedAt };
+      return this.#latest.version < BigInt(this.#resourceVersion);
     } catch (error) {
       // Only a list finds out whose it is.
       if (isUnreadable(error)) return true;
       throw error;
     }
+  }
+
+  #hasAllUntil(time: number): boolean {
+    return this.#latest.askedAt >= time && BigInt(this.#resourceVersion) >= this.#latest.version;
   }
 
   async #isMoreReadable(): Promise<boolean> {

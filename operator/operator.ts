@@ -155,8 +155,7 @@ export class Operator {
   async start(): Promise<void> {
     const { api, client, books } = this.options;
     // One that was cut off while it stood by would remove the NetworkPolicies of pods that it has not heard of, and enforce policies that are gone.
-    await Promise.all([catchUpInformers(this.#informers), books.start(), this.#journal.resume()]);
-    await client.catchUp();
+    await Promise.all([catchUpInformers(this.#informers), books.start(), this.#journal.resume(), client.catchUp()]);
     const placed = [...books.admissions.all()].filter(({ object, cluster }) => books.decisions.known(object.uid) && this.#informers.encClusters.get(cluster ?? ''));
     await untilHeardOf(api, placed, (uid) => this.#running.get(uid) !== undefined);
     const { height } = client.head();

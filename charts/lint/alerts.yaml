@@ -31,6 +31,7 @@ tests:
       - { series: 'enc_operator_leader{pod="operator-1"}', values: 0x11 1x170 }
       - { series: enc_operator_hidden_pods_total, values: 0x180 }
       - { series: enc_operator_unheard_nodes, values: 0x10 3x10 0x160 }
+      - { series: 'enc_operator_objects_left_aside{kind="Pod"}', values: 0x10 14x2 0x170 }
       - { series: 'enc_operator_agreement_expiry_seconds{pod="operator-0"}', values: 0x180 }
       - { series: 'enc_operator_agreement_expiry_seconds{pod="operator-1"}', values: 0x60 2700000x119 }
       - { series: bpci_heap_used_ratio, values: 0.7x80 0.5 0.7x98 }
@@ -59,6 +60,7 @@ tests:
       - { series: 'enc_operator_leader{pod="operator-0"}', values: 1x19 0x160 }
       - { series: enc_operator_hidden_pods_total, values: 0x19 1x160 }
       - { series: enc_operator_unheard_nodes, values: 0x19 3x160 }
+      - { series: 'enc_operator_objects_left_aside{kind="Pod"}', values: 0x19 1x160 }
       - { series: 'enc_operator_agreement_expiry_seconds{pod="operator-0"}', values: 0x19 2500000x160 }
       - { series: 'enc_operator_agreement_expiry_seconds{pod="operator-1"}', values: 0x180 }
       - { series: bpci_heap_used_ratio, values: 0.5x19 0.7x160 }
@@ -81,6 +83,7 @@ tests:
           - { labels: '{alertname="WebhookErring"}', value: 13.5 }
           - { labels: '{alertname="ValidatorMissing"}', value: 15 }
           - { labels: '{alertname="VolumeFilling"}', value: 20 }
+          - { labels: '{alertname="ObjectsLeftAside"}', value: 20 }
           - { labels: '{alertname="NetworkPolicyFailing"}', value: 20.5 }
           - { labels: '{alertname="NodesUnheard"}', value: 25 }
           - { labels: '{alertname="AgreementExpiry"}', value: 25 }

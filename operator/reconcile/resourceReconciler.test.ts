@@ -100,5 +100,5 @@ it('has one receipt of its release, however often its finalizer cannot be taken 
   send.mockResolvedValue({ outcome: 'applied', code: 'Unchanged', reason: '', transactionId: 't', height: 1 });
   vi.spyOn(api, 'patch').mockRejectedValue(new KubeError('ServiceUnavailable', 503, 'later'));
   for (let times = 0; times < 3; times++) await expect(reconciler.reconcile('p')).rejects.toThrow('later');
-  expect(send.mock.calls.filter(([type]) => type === 'reconcile.report')).toHaveLength(1);
+  expect(send.mock.calls.map(([type]) => type)).toEqual(['policy.remove', 'reconcile.report']);
 });

@@ -133,11 +133,13 @@ export class ResourceReconciler<R extends Resource, Seen> implements Reconciler 
   }
 
   async #act(key: string, object: R, plan: Plan, { policyHeight, isNew, page }: Pass): Promise<{ outcome: Outcome; receipt?: ReceiptReference }> {
+    // Its removal would have another receipt at each try.
+    const steps = this.#memoryOf(object).isReleased ? plan.steps.filter((step) => step.do !== 'transaction') : plan.steps;
     const outcome = await carryOut(
       { ...this.hands, beforeChild: (step) => page.write(childDeed(object, step)) },
       this.#resource,
       object,
-      plan.steps,
+      steps,
       async ({ actions }) => {
         const memory = this.#memoryOf(object);
         if (!memory.isReleased || actions.length > 0) await this.#report(object, 'applied', 'released', { actions, page });

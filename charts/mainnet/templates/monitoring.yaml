@@ -143,6 +143,13 @@ spec:
           annotations:
             summary: The operator cannot write a namespace's NetworkPolicies. Flows that traffic rules close may be open.
             runbook_url: {{ $runbooks }}/network-policy-failing.md
+        - alert: ObjectsLeftAside
+          expr: max by (kind) (enc_operator_objects_left_aside) > 0
+          for: 10m
+          labels: { severity: warning }
+          annotations:
+            summary: {{ "The operator has no room for large objects of the kind {{ $labels.kind }}, and does not act on them." | quote }}
+            runbook_url: {{ $runbooks }}/objects-left-aside.md
         - alert: CertificateExpiry
           expr: min(enc_webhook_certificate_expiry_seconds > 0) - time() < 7 * 86400
           for: 1h
