@@ -6,7 +6,7 @@ import { Readable } from 'node:stream';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { settlesWithin } from '../api/settlesWithin.js';
 import { makeAuthority, makeServing } from '../webhooks/tls/selfMade.js';
-import { eachLine, HttpsKubeApi, pathOn, SILENT_MS, warningsIn } from './kubeApi.js';
+import { eachLine, HttpsKubeApi, pathOn, SILENT_MS, warningsIn, type KubeApiOptions } from './kubeApi.js';
 
 describe('warningsIn', () => {
   it.each<[string, string | undefined, string[]]>([
@@ -55,12 +55,12 @@ it('rejects all that is under way when it is closed, though the API server does 
 });
 
 /** An API server, and who asks it. */
-async function serverWith(answer: RequestListener) {
+async function serverWith(answer: RequestListener, options: KubeApiOptions = {}, token = () => '') {
   const authority = await makeAuthority(new Date());
   const { certificate: cert, key } = await makeServing(authority, '127.0.0.1', new Date());
   const server = https.createServer({ cert, key }, answer);
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-  const api = new HttpsKubeApi({ server: `https://127.0.0.1:${(server.address() as AddressInfo).port}`, options: async (): Promise<https.RequestOptions> => ({ ca: authority.certificate }) });
+  const api = new HttpsKubeApi({ server: `https://127.0.0.1:${(server.address() as AddressInfo).port}`, options: async (): Promise<https.RequestOptions> => ({ ca: authority.certificate, headers: { authorization: token() } }) }, options);
   const close = () => {
     api.close();
     server.close();
@@ -176,6 +176,19 @@ it.each([
   const { api, close } = await serverWith((_request, response) => void (++asked <= busy ? response.writeHead(429, headers) : response).end('{"status":201}'));
   onTestFinished(close);
   expect([await api.create('/pods', {}).catch((error: unknown) => error), asked]).toMatchObject([{ status }, tries]);
+});
+
+it('reads its token again when it is refused, and asks once more', async () => {
+  const tokens = ['revoked', 'new'];
+  const { api, close } = await serverWith(({ headers }, response) => void response.writeHead(headers.authorization === 'new' ? 201 : 401).end('{}'), {}, () => tokens.shift()!);
+  onTestFinished(close);
+  expect(await api.create('/pods', {})).toEqual({});
+});
+
+it('waits no longer than it is told to', async () => {
+  const { api, close } = await serverWith(() => undefined, { timeoutMs: 200 });
+  onTestFinished(close);
+  await expect(api.create('/pods', {})).rejects.toThrow('no answer within 0.2 s');
 });
 
 it('reads two large answers at a time, and small ones meanwhile', async () => {

@@ -40,6 +40,13 @@ export interface KubeAccess {
   options(): Promise<RequestOptions>;
 }
 
+export interface KubeApiOptions {
+  /** Is told what the API server says along with an answer. */
+  warned?: (warning: string) => void;
+  /** Within which all but a watch has to be answered, to its end; 30 s when absent. What is asked again has as long once more. */
+  timeoutMs?: number;
+}
+
 interface Asked {
   query?: Query | undefined;
   type?: PatchType;
@@ -117,6 +124,13 @@ export async function eachLine(chunks: AsyncIterable<string>, onLine: (line: str
 /** Texts of the Warning headers of an answer (RFC 7234, 5.5). */
 export const warningsIn = (header: string | undefined): string[] => [...(header ?? '').matchAll(/299 \S+ "((?:[^"\\]|\\.)*)"/g)].map(([, text]) => text!.replace(/\\(.)/g, '$1'));
 
+/** Undefined where it is not to be asked again. Nothing was done for a token that is refused, and there may be a new one. */
+function secondsUntilAgain({ statusCode, headers }: IncomingMessage, tries: number): number | undefined {
+  if (statusCode === 401 && tries === 1) return 0;
+  const seconds = Number(headers['retry-after']);
+  return statusCode === BUSY.status && seconds <= BUSY.longestSeconds && tries < BUSY.tries ? seconds : undefined;
+}
+
 const closed = () => new KubeError('Closed', 0, 'the connection to the API server was closed here');
 
 export class HttpsKubeApi implements KubeApi {
@@ -131,17 +145,17 @@ export class HttpsKubeApi implements KubeApi {
   readonly #large = new Gate(LARGE.atOnce);
   #closed = false;
 
-  /** `warned` is told what the API server says along with an answer. Throws KubeError 'NotTls'. */
+  /** Throws KubeError 'NotTls'. */
   constructor(
     private readonly access: KubeAccess,
-    private readonly warned: (warning: string) => void = () => undefined,
+    private readonly options: KubeApiOptions = {},
   ) {
     this.#server = new URL(access.server);
     if (this.#server.protocol !== 'https:')
       throw new KubeError('NotTls', 0, `the API server ${access.server} is not reached by https: use an https address`);
   }
 
-  /** Read again every minute: tokens and certificates are rotated on disk. */
+  /** Read again every minute, and when they are refused: tokens and certificates are rotated on disk. */
   #options(): Promise<RequestOptions> {
     if (!this.#credentials || performance.now() - this.#credentialsAt > CREDENTIALS_MS) {
       this.#credentialsAt = performance.now();
@@ -151,12 +165,12 @@ export class HttpsKubeApi implements KubeApi {
     return this.#credentials;
   }
 
-  /** All but a watch has to be answered, to its end, within TIMEOUT_MS. */
   async #open(method: string, path: string, content: { type?: string; body?: unknown; accept?: string }, way: Way = {}): Promise<IncomingMessage> {
     const { signal, agent = this.#agent, sent } = way;
     const body = content.body === undefined ? undefined : Buffer.from(JSON.stringify(content.body));
     const { headers, ...credentials } = await this.#options();
     const { hostname, port } = this.#server;
+    const { timeoutMs = TIMEOUT_MS } = this.options;
     if (this.#closed) throw closed();
     return new Promise((resolve, reject) => {
       const request = https.request(
@@ -179,7 +193,7 @@ export class HttpsKubeApi implements KubeApi {
       sent?.add(request);
       const end = () => request.destroy(closed());
       this.#underWay.add(end);
-      const late = agent === this.#watching ? undefined : setTimeout(() => request.destroy(new Error(`no answer within ${TIMEOUT_MS / 1_000} s`)), TIMEOUT_MS).unref();
+      const late = agent === this.#watching ? undefined : setTimeout(() => request.destroy(new Error(`no answer within ${timeoutMs / 1_000} s`)), timeoutMs).unref();
       request.once('close', () => {
         clearTimeout(late);
         this.#underWay.delete(end);
@@ -243,9 +257,10 @@ export class HttpsKubeApi implements KubeApi {
       throw brokeOff(`${method} ${path}`, cause);
     }
     const status = answer.statusCode ?? 0;
-    const seconds = Number(answer.headers['retry-after']);
-    if (status === BUSY.status && seconds <= BUSY.longestSeconds && tries < BUSY.tries) return sleep(seconds * 1_000).then(() => this.#ask(method, path, asked, tries + 1));
-    for (const warning of warningsIn(answer.headers.warning)) this.warned(warning);
+    if (status === 401) this.#credentials = undefined;
+    const seconds = secondsUntilAgain(answer, tries);
+    if (seconds !== undefined) return sleep(seconds * 1_000).then(() => this.#ask(method, path, asked, tries + 1));
+    for (const warning of warningsIn(answer.headers.warning)) this.options.warned?.(warning);
     if (status < 200 || status > 299) throw KubeError.fromAnswer(`${method} ${path}`, status, text);
     return (longest === undefined ? JSON.parse(text) : parseAnswer(text)) as T;
   }

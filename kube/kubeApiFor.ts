@@ -4,16 +4,16 @@ import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { hostAndPort } from '../api/listen.js';
 import { podEnvironment } from './config.js';
-import { HttpsKubeApi, type KubeAccess, type KubeApi } from './kubeApi.js';
+import { HttpsKubeApi, type KubeAccess, type KubeApi, type KubeApiOptions } from './kubeApi.js';
 import { kubeApiFromFile } from './kubeApiFromFile.js';
 import { KubeError } from './kubeError.js';
 
 const ACCOUNT_FOLDER = '/var/run/secrets/kubernetes.io/serviceaccount';
 
-/** Throws what kubeApiFromFile or podAccess throws. `warned`: as HttpsKubeApi has it. */
-export function kubeApiFor(kubeconfig: string | undefined, warned?: (warning: string) => void): KubeApi {
-  if (kubeconfig !== undefined) return kubeApiFromFile(kubeconfig, warned);
-  return new HttpsKubeApi(podAccess(ACCOUNT_FOLDER, podEnvironment()), warned);
+/** Throws what kubeApiFromFile or podAccess throws. */
+export function kubeApiFor(kubeconfig: string | undefined, options?: KubeApiOptions): KubeApi {
+  if (kubeconfig !== undefined) return kubeApiFromFile(kubeconfig, options);
+  return new HttpsKubeApi(podAccess(ACCOUNT_FOLDER, podEnvironment()), options);
 }
 
 /** As every pod is given it: token and authority are files that the kubelet renews, the address is in the environment. Throws KubeError 'NoCluster'. */

@@ -121,6 +121,8 @@ describe('answerValidating', () => {
     ],
     ['the client is not started', new ChainError('NotStarted', 'no block yet'), 'NotStarted', 503, /has just started and has not read the policies in force yet; try again in a moment/],
     ['the API server cannot be asked', new KubeError('Unreachable', 0, 'connect ECONNREFUSED'), 'ApiServerUnavailable', 503, /could not ask the API server; try again/],
+    ['its token is refused', new KubeError('Unauthorized', 401, 'secret'), 'ApiServerUnavailable', 503, /try again in a moment$/],
+    ['it lacks a right', new KubeError('Forbidden', 403, 'secret'), 'ApiServerUnavailable', 503, /have the rights of config\/rbac/],
     ['something unforeseen happens', new TypeError('secret detail'), 'InternalError', 500, /error [0-9a-f-]{36}/],
     ['something that is no error is thrown', 'oops', 'InternalError', 500, /error/],
   ])('refuses when %s', async (_name, thrown, code, status, message) => {
@@ -152,6 +154,27 @@ describe('answerValidating', () => {
     ])('lets %s go on', async (_, request) => {
       expect((await answerValidating(testRequest(request), lost())).answer.allowed).toBe(true);
     });
+  });
+
+  describe.each([
+    ['fails', () => Promise.reject(new KubeError('TooManyRequests', 429, 'later'))],
+    ['does not answer', () => new Promise<never>(() => undefined)],
+  ])('where the API server %s', (_, ask) => {
+    it.each<[string, Parameters<typeof testRequest>[0], string]>([
+      ['a connection into kube-system', { namespace: 'kube-system', operation: 'CONNECT', subResource: 'exec' }, 'allow'],
+      ['a pod that reaches into its node', { namespace: 'network-plugin', object: testPod({ spec: { hostPID: true, containers: [] } }) }, 'allow'],
+      ["such a pod among the mainnet's own", { namespace: 'enc-system', object: testPod({ spec: { hostPID: true, containers: [] } }) }, 'refuse'],
+      ['an eviction', { subResource: 'eviction' }, 'allow'],
+    ])('%s has its receipt', async (_what, request, decision) => {
+      const context = { ...testContext(), namespaceLabels: ask, pod: ask, persons: new PersonalNames({ keep: ask }) };
+      const { answer } = await answerValidating(testRequest(request), context);
+      expect([answer.allowed, context.client.verdicts]).toMatchObject([decision === 'allow', [{ verdict: { decision } }]]);
+    });
+  });
+
+  it('says to try again where a name was not kept for a fault that passes', async () => {
+    const persons = new PersonalNames({ keep: () => Promise.reject(new KubeError('InternalError', 500, 'etcdserver: request timed out')) });
+    expect((await answerValidating(testRequest({ object: pinnedTo('EU') }), { ...testContext(), persons })).answer.message).toMatch(/try again in a moment$/);
   });
 
   it('keeps no name of who asks for what leaves no receipt', async () => {

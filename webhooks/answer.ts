@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ChainError } from '../chain/client/chainError.js';
 import type { ChainClient } from '../chain/client/types.js';
-import { isDeclined, KubeError } from '../kube/kubeError.js';
+import { KubeError } from '../kube/kubeError.js';
 import { evaluate } from '../policy/evaluate.js';
 import type { AdmissionFacts, Verdict } from '../policy/types.js';
 import { allowQuietly, type AdmissionAnswer, type AdmissionRequest } from './admission/review.js';
@@ -11,6 +11,7 @@ import type { Check, CheckContext } from './checks/check.js';
 import { holdsNobodyUp } from './checks/enforcement.js';
 import { NameNotKept } from './personal/personalNames.js';
 import { registrationFor, type Registration } from './registry.js';
+import { withoutWaiting } from './withoutWaiting.js';
 
 /** Codes with which validators refuse a verdict because their policies moved on meanwhile. */
 const POLICY_RACE = new Set(['VerdictMismatch', 'UnknownPolicyHeight', 'StalePolicyHeight']);
@@ -133,8 +134,10 @@ function failure(error: unknown): Answered {
     return { answer: refusing(503, `refused, because ${why}`), decision: 'failed', code: refusal?.code ?? error.code, detail: error.message };
   }
   if (error instanceof NameNotKept) return { answer: refusing(503, `refused, because ${error.message}`), decision: 'failed', code: 'NameNotKept', detail: String(error.cause) };
-  if (error instanceof KubeError && !isDeclined(error))
-    return { answer: refusing(503, 'refused, because this webhook could not ask the API server; try again in a moment'), decision: 'failed', code: 'ApiServerUnavailable', detail: error.message };
+  if (error instanceof KubeError && !['BadRequest', 'NotFound'].includes(error.code)) {
+    const rights = error.status === 403 ? ', and if it stays so, see that the webhooks have the rights of config/rbac' : '';
+    return { answer: refusing(503, `refused, because this webhook could not ask the API server; try again in a moment${rights}`), decision: 'failed', code: 'ApiServerUnavailable', detail: error.message };
+  }
   const errorId = randomUUID();
   const detail = error instanceof Error ? (error.stack ?? error.message) : String(error);
   return {
@@ -160,15 +163,25 @@ function isLetThrough({ resource, subResource, namespace, user }: AdmissionReque
   return registration?.asked === 'evictions' || (user !== context.operatorUser && registration?.askedThere !== undefined && holdsNobodyUp(namespace, context));
 }
 
+/** Its receipt says that it is allowed: nothing refuses it any more. */
+async function warningsOf(request: AdmissionRequest, { warn }: Registration, context: CheckContext): Promise<string[]> {
+  try {
+    return (await warn?.(request, context)) ?? [];
+  } catch (error) {
+    if (error instanceof KubeError) return ['the API server did not tell what this changes for pods that run'];
+    throw error;
+  }
+}
+
 export async function answerValidating(request: AdmissionRequest, context: CheckContext): Promise<Answered> {
   try {
     const registration = registrationFor(request.resource.group, request.resource.resource, request.subResource);
     if (!registration) return notRegistered(request);
     const missed = context.missed();
     if (missed !== undefined) throw new ChainError('Unreachable', missed);
-    const recorded = await decide(request, registration, context);
+    const recorded = await decide(request, registration, isLetThrough(request, context) ? withoutWaiting(context) : context);
     if (recorded === null) return { answer: allowQuietly, decision: 'not-concerned', code: 'NotConcerned' };
-    if (recorded.verdict.decision === 'allow') return answerOf(recorded, { warnings: (await registration.warn?.(request, context)) ?? [] });
+    if (recorded.verdict.decision === 'allow') return answerOf(recorded, { warnings: await warningsOf(request, registration, context) });
     return answerOf(recorded, { hint: recorded.facts.data === null ? undefined : registration.hint?.(request) });
   } catch (error) {
     const failed = failure(error);

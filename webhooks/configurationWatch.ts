@@ -69,12 +69,12 @@ export async function recordTampering({ client, now }: Pick<CheckContext, 'clien
   await untilReached(send, { isFinal: (error) => !(error instanceof ChainError && error.code === 'Unreachable') || givesUp(), tell: () => undefined });
 }
 
-/** What was done to them while nobody watched; to be asked before they are written. */
-export async function tamperingsAtStart(api: Pick<KubeApi, 'get'>, wanted: readonly Hooked[]): Promise<Tampering[]> {
+/** What was done to them while nobody watched, or the watch did not tell; to be asked before they are written. */
+export async function tamperingsFound(api: Pick<KubeApi, 'get'>, wanted: readonly Hooked[]): Promise<Tampering[]> {
   const look = async (mine: Hooked): Promise<Tampering> => {
     const { kind, metadata } = mine;
     const live = await orNothing(404, api.get<Hooked>(locationOf(mine)));
-    return { kind, operation: live ? 'UPDATE' : 'DELETE', object: live ?? { kind, metadata }, hooks: tamperedHooks(mine, live), isFoundAtStart: true };
+    return { kind, operation: live ? 'UPDATE' : 'DELETE', object: live ?? { kind, metadata }, hooks: tamperedHooks(mine, live) };
   };
   return (await Promise.all(wanted.map(look))).filter(({ hooks }) => hooks.length > 0);
 }
@@ -111,7 +111,9 @@ export function watchConfigurations(
       void found({ kind, operation, object, hooks });
     };
     watch.onChange(({ type, object }) => look(object, type === 'deleted' ? 'DELETE' : 'UPDATE'));
-    return watch;
+    // Of one that went before the first list, no change tells.
+    const start = () => watch.start().then(() => watch.list().length === 0 && look({ kind, metadata: { name: CONFIGURATION } }, 'DELETE'));
+    return { start, stop: () => watch.stop() };
   });
   return {
     start: () => watches.forEach((watch) => void watch.start()),

@@ -12,6 +12,10 @@ it('keeps of a pod who and where it is', async () => {
   expect(await answering(new KubeError('NotFound', 404, 'none')).pod('shop', 'web')).toBeUndefined();
 });
 
+it("takes a gateway's 404 for no answer", async () => {
+  await expect(answering(KubeError.fromAnswer('GET', 404, 'no route')).workload('shop', 'web')).rejects.toThrow('no route');
+});
+
 it('does without LimitRanges that are too large, but not without those that it is not told', async () => {
   expect(await answering(new KubeError('TooLong', 0, 'more')).limitRanges('shop')).toEqual([]);
   await expect(answering(new KubeError('Unreachable', 0, 'silent')).limitRanges('shop')).rejects.toThrow('silent');

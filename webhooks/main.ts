@@ -13,7 +13,7 @@ import { loadKeyFile } from '../chain/client/keyFile.js';
 import { TransportError } from '../chain/client/transport.js';
 import type { ChainClient } from '../chain/client/types.js';
 import { untilReached } from '../chain/client/untilReached.js';
-import type { KubeApi } from '../kube/kubeApi.js';
+import type { KubeApi, KubeApiOptions } from '../kube/kubeApi.js';
 import { kubeApiFor } from '../kube/kubeApiFor.js';
 import { answerMutating, answerValidating } from './answer.js';
 import type { CheckContext } from './checks/check.js';
@@ -32,14 +32,16 @@ import { certificateFor, Upkeep } from './upkeep.js';
 
 /** Under load, verdicts of so many milliseconds go to the validators together. */
 const GATHER_MS = 40;
+/** Less than the API server waits for an answer: what hangs for longer would only keep a connection from the next request. */
+const LOOKUP_MS = 6_000;
 const LAST_ANSWERS_MS = 8_000;
 
 const badConfig = (message: string) => new ConfigError(message);
 const reasonOf = (error: unknown) => (error instanceof Error ? error.message : String(error));
 
-function openApi(kubeconfig: string | undefined): KubeApi {
+function openApi(kubeconfig: string | undefined, options?: KubeApiOptions): KubeApi {
   try {
-    return kubeApiFor(kubeconfig);
+    return kubeApiFor(kubeconfig, options);
   } catch (error) {
     throw new ConfigError(kubeconfig === undefined ? reasonOf(error) : `--kubeconfig ${kubeconfig}: ${reasonOf(error)}`);
   }
@@ -61,14 +63,15 @@ async function run(config: WebhookConfig): Promise<void> {
   const logger = createLogger(config.logLevel);
   const metrics = createMetrics();
   const api = openApi(config.kubeconfig);
+  const lookups = openApi(config.kubeconfig, { timeoutMs: LOOKUP_MS });
   const client = openChain(config, logger);
   const missed = new MissedPolicies({ api, client, logger, blockTimeMs: config.genesis.consensus.blockTimeMs, now: Date.now });
   let ready = false;
   const health = createHealthServer({ notReady: () => (ready ? missed.fault : 'the chain is not followed yet'), metrics: () => metrics.registry.metrics() });
   await listen(health, { host: config.host, port: config.metricsPort, flag: '--metrics-port' }, badConfig);
 
-  const namespaces = watchNamespaces(api, logger, metrics);
-  const persons = watchPersonalNames(api, logger, metrics);
+  const namespaces = watchNamespaces(api, logger, metrics, lookups);
+  const persons = watchPersonalNames(api, logger, metrics, lookups);
   const placements = new PlacementBook();
   client.onBlock((block) => placements.note(block));
   const context: CheckContext = {
@@ -77,7 +80,8 @@ async function run(config: WebhookConfig): Promise<void> {
     placements,
     persons: persons.names,
     namespaceLabels: (name, now) => namespaces.labels(name, now),
-    ...liveObjects(api),
+    lastLabels: (name) => namespaces.lastLabels(name),
+    ...liveObjects(lookups),
     namespaces: () => namespaces.all(),
     now: Date.now,
     operatorUser: config.operatorUser,

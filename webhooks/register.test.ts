@@ -130,7 +130,7 @@ describe('behind a Service', () => {
   it('sees the one hook whose bundle has its authority no more, or not so that it can be read', async () => {
     const now = new Date();
     const [mine, other] = await Promise.all([now, now].map(async (made) => (await makeAuthority(made)).certificate));
-    const wanted = watchedConfigurations({ at, authority: mine! }, {}, mine).at(-1)!;
+    const wanted = watchedConfigurations({ at, authority: mine! }, {}).at(-1)!;
     const live = webhookConfigurations({ at, authority: unitedAuthorities(other!, mine!, now) }).at(-1)!;
     expect(tamperedHooks(wanted, live)).toEqual([]);
     const hook = live.webhooks!.find(({ name }) => name.startsWith('control-plane'))!;

@@ -189,15 +189,15 @@ export async function register(api: KubeApi, reachable: Reachable, known: Known 
   }
 }
 
-/** What is watched for changes by others. Behind a Service the bundle is every replica's to add to, but nobody's to take the authority out of that this one has `registered`. */
-export function watchedConfigurations(reachable: Reachable, known: Known, registered = ''): Hooked[] {
+/** What is watched for changes by others. Behind a Service the bundle is every replica's to add to, but nobody's to take this one's authority out of. With an empty authority, any will do. */
+export function watchedConfigurations(reachable: Reachable, known: Known): Hooked[] {
   const all = webhookConfigurations(reachable, known);
-  if (typeof reachable.at === 'string') return all;
-  return all.map((one) => ({ ...withAnyAuthority(one), trusts: certificatesIn(registered) }));
+  if (typeof reachable.at === 'string' && reachable.authority !== '') return all;
+  return all.map((one) => ({ ...withAnyAuthority(one), trusts: certificatesIn(reachable.authority) }));
 }
 
 /** Only to be compared. */
-export function withAnyAuthority(one: Hooked): Hooked {
+function withAnyAuthority(one: Hooked): Hooked {
   const addressOf = (clientConfig: unknown) => having(clientConfig as object, (key) => key !== 'caBundle');
   return { ...one, webhooks: one.webhooks!.map((hook) => ({ ...hook, clientConfig: addressOf(hook['clientConfig']) })) };
 }

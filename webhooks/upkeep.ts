@@ -1,19 +1,25 @@
 // Keeps the serving certificate, and what the API server has of this program, as they should be: looked at every minute, and at once when files, policies or somebody else change them.
 import type { Server } from 'node:https';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { Gate } from '../api/gate.js';
+import { backoffMs } from '../kube/backoff.js';
 import type { KubeApi } from '../kube/kubeApi.js';
 import type { CheckContext } from './checks/check.js';
 import type { WebhookConfig } from './config.js';
-import { recordTampering, tamperingsAtStart, watchConfigurations, type ConfigurationWatch, type Tampering } from './configurationWatch.js';
+import { recordTampering, tamperingsFound, watchConfigurations, type ConfigurationWatch, type Tampering } from './configurationWatch.js';
 import { identityPolicies, registerIdentityPolicy } from './identityPolicy.js';
 import type { Logger } from './logger.js';
 import type { Metrics } from './metrics.js';
-import { hostOf, register, watchedConfigurations, webhookConfigurations, withAnyAuthority, type Reachable } from './register.js';
+import { hostOf, register, unitedAuthorities, watchedConfigurations, type Reachable } from './register.js';
+import type { Hooked } from './tamperedHooks.js';
 import { readGiven, selfMade, watchFiles, type ServingCertificate } from './tls/certificates.js';
 
 const FILES_EVERY_MS = 10_000;
 const EVERY_MS = 60_000;
 const START_AGAIN_MS = 1_000;
+const RETRY = { baseMs: 500, maxMs: 10_000, random: Math.random };
+/** Until all API servers go by a configuration that was written. */
+const SPREAD_MS = 3_000;
 /** Changes that wait for their receipts while no validators answer. */
 const MOST_UNRECORDED = 16;
 
@@ -45,24 +51,30 @@ export class Upkeep {
   #hasLookedBack = false;
   /** The authority that was registered last: a renewed one is missing for a moment by nobody's fault. */
   #registered = '';
+  /** The authority of a certificate that is not served yet. */
+  #coming: string | undefined;
+  readonly #renewals = new Gate(1);
+  /** Kinds whose tampering was told, and is not put right yet. */
+  readonly #told = new Set<string>();
+  /** From when all was registered, until the program stops. */
+  #isKeptUp = false;
+  #failures = 0;
+  #again: NodeJS.Timeout | undefined;
 
   /** `serving`: what the server began with. */
   constructor(
     private readonly parts: UpkeepParts,
     private serving: ServingCertificate,
   ) {
-    const { api, config, metrics, logger } = parts;
-    const wanted = () => {
-      const at = addressIn(config);
-      return at === undefined ? [] : watchedConfigurations({ at, authority: this.serving.authority }, this.#known, this.#registered);
-    };
-    this.#configurations = watchConfigurations(api, wanted, (tampering) => this.#putRight(tampering), logger, metrics);
+    const { api, metrics, logger } = parts;
+    this.#configurations = watchConfigurations(api, () => this.#watched, (tampering) => this.#putRight(tampering), logger, metrics);
   }
 
   /** Resolves when everything is registered; looks after it from then on. */
   async begin(stopping: AbortSignal): Promise<void> {
     const { config, context } = this.parts;
     while (!stopping.aborted && !(await this.#look())) await sleep(START_AGAIN_MS);
+    this.#isKeptUp = true;
     this.#configurations.start();
     const policies = () => JSON.stringify(identityPolicies(context.client.policySet()));
     let written = policies();
@@ -74,6 +86,8 @@ export class Upkeep {
     const timer = setInterval(() => void this.#look(), EVERY_MS);
     const unwatch = config.tls ? watchFiles([config.tls.certificate, config.tls.key], FILES_EVERY_MS, () => void this.#look()) : () => undefined;
     stopping.addEventListener('abort', () => {
+      this.#isKeptUp = false;
+      clearTimeout(this.#again);
       clearInterval(timer);
       unwatch();
     });
@@ -88,51 +102,74 @@ export class Upkeep {
     return { kubelets: kubeletUsers, hostNamespaces, operatorUser };
   }
 
-  /** False when something failed, which was logged. */
+  /** As they were last written. */
+  get #watched(): Hooked[] {
+    const at = addressIn(this.parts.config);
+    return at === undefined ? [] : watchedConfigurations({ at, authority: this.#registered }, this.#known);
+  }
+
+  /** False when something failed. Files that cannot be used keep nothing from being put right. */
   async #look(): Promise<boolean> {
-    const { logger, metrics } = this.parts;
+    const done = [await this.#tried(() => this.#renewals.through(() => this.#renewCertificate())), await this.#tried(() => this.#tellUnseen().then(() => this.#register()))];
+    if (done.includes(false)) return false;
+    this.#failures = 0;
+    return true;
+  }
+
+  /** False when it failed: that is logged, and everything is looked at again soon. */
+  async #tried(work: () => Promise<void>): Promise<boolean> {
     try {
-      await this.#renewCertificate();
-      if (!this.#hasLookedBack) await this.#lookBack();
-      await this.#register();
-      metrics.certificateExpiry.set(this.serving.expires.getTime() / 1000);
+      await work();
       return true;
     } catch (error) {
-      logger.error('upkeep failed; trying again', { code: 'UpkeepFailed', reason: reasonOf(error) });
+      this.parts.logger.error('upkeep failed; trying again', { code: 'UpkeepFailed', reason: reasonOf(error) });
+      const again = () => {
+        this.#again = undefined;
+        void this.#look();
+      };
+      if (this.#isKeptUp) this.#again ??= setTimeout(again, backoffMs(++this.#failures, RETRY));
       return false;
     }
   }
 
-  /** Where no EncCluster is in force, as at an installation, there was nothing to get past. Its authority may be new with this process. */
-  async #lookBack(): Promise<void> {
-    const { config, api, context } = this.parts;
-    const at = addressIn(config);
-    if (at !== undefined && context.client.policySet().clusters.length > 0) {
-      const wanted = webhookConfigurations({ at, authority: '' }, this.#known).map(withAnyAuthority);
-      for (const tampering of await tamperingsAtStart(api, wanted)) void this.#tell(tampering);
-    }
+  /** Where no EncCluster is in force at the start, as at an installation, there was nothing to get past. */
+  async #tellUnseen(): Promise<void> {
+    const { api, context } = this.parts;
+    const isFoundAtStart = !this.#hasLookedBack;
+    // What this process has begun to write, and not finished, is nobody's tampering.
+    const looks = isFoundAtStart ? context.client.policySet().clusters.length > 0 : this.#isKeptUp;
+    for (const tampering of looks ? await tamperingsFound(api, this.#watched) : []) if (!this.#told.has(tampering.kind)) void this.#tell({ ...tampering, isFoundAtStart });
     this.#hasLookedBack = true;
   }
 
-  /** Without a restart. */
+  /** Without a restart; and by another authority only when API servers have had the time to learn of it. */
   async #renewCertificate(): Promise<void> {
-    const { config, server, clientAuthority, logger } = this.parts;
-    const before = this.serving;
-    this.serving = await certificateFor(config);
-    const { certificate, key, expires } = this.serving;
-    if (certificate === before.certificate) return;
-    server.setSecureContext({ cert: certificate, key, ...(clientAuthority === undefined ? {} : { ca: clientAuthority }) });
-    logger.info('serving with another certificate', { expires: expires.toISOString() });
+    const { config, server, clientAuthority, logger, metrics } = this.parts;
+    const [before, next] = [this.serving, await certificateFor(config)];
+    if (next.authority !== before.authority && this.#isKeptUp && addressIn(config) !== undefined) {
+      this.#coming = next.authority;
+      await this.#tellUnseen();
+      await this.#register();
+      await sleep(SPREAD_MS);
+    }
+    if (next.certificate !== before.certificate) {
+      // Throws where the key is not the certificate's, as between the two being written.
+      server.setSecureContext({ cert: next.certificate, key: next.key, ...(clientAuthority === undefined ? {} : { ca: clientAuthority }) });
+      logger.info('serving with another certificate', { expires: next.expires.toISOString() });
+    }
+    [this.serving, this.#coming] = [next, undefined];
+    metrics.certificateExpiry.set(next.expires.getTime() / 1000);
   }
 
   async #register(): Promise<void> {
     const { config, api, context, logger } = this.parts;
     const at = addressIn(config);
     if (at === undefined) return;
-    const { authority } = this.serving;
+    const authority = this.#coming === undefined ? this.serving.authority : unitedAuthorities(this.#coming, this.serving.authority, new Date());
     if (authority !== this.#registered) this.#registered = '';
     await register(api, { at, authority }, this.#known);
     this.#registered = authority;
+    this.#told.clear();
     await registerIdentityPolicy(api, identityPolicies(context.client.policySet())).catch((error: unknown) =>
       logger.warn('the API server was not given what it can write into pods itself; each is asked about here instead', { code: 'IdentityPolicyFailed', reason: reasonOf(error) }),
     );
@@ -140,7 +177,7 @@ export class Upkeep {
 
   #putRight(tampering: Tampering): Promise<void> {
     // Neither waits for the other.
-    void this.#register().catch((error: unknown) => this.parts.logger.error('a changed configuration could not be put right; upkeep tries again', { code: 'UpkeepFailed', reason: reasonOf(error) }));
+    void this.#tried(() => this.#register());
     return this.#tell(tampering);
   }
 
@@ -148,6 +185,7 @@ export class Upkeep {
   async #tell(tampering: Tampering): Promise<void> {
     const { context, metrics, logger } = this.parts;
     const { kind, hooks } = tampering;
+    this.#told.add(kind);
     metrics.tampered.inc({ kind });
     metrics.tamperedAt.setToCurrentTime({ kind });
     logger.error(`${kind} was changed by somebody else`, { code: 'ConfigurationTampered', hooks });

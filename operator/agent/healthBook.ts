@@ -37,6 +37,8 @@ export class HealthBook {
   /** Since when some have answered without a pause for all, and when one did last. */
   #heard = { since: 0, last: 0 };
   readonly #leases = new Map<string, Lease>();
+  /** When the leases were asked for that were seen last. */
+  #asked = -Infinity;
   /** When a renewal of any was seen last. */
   #renewed = 0;
   /** The API server did not answer since the last look at the leases. */
@@ -62,8 +64,11 @@ export class HealthBook {
     this.#wasAway = true;
   }
 
-  /** All leases there are, by name with their renewal times and durations, as they were at `now`. By change, not by its clock: the node's may be another one. */
-  leases(renewals: Iterable<readonly [name: string, renewTime: string, durationSeconds?: number]>, now: number): void {
+  /** All leases there are, by name with their renewal times and durations, as they were some time between `asked` and `now`; the doubt is in each one's favour. By change, not by its clock: the node's may be another one. */
+  leases(renewals: Iterable<readonly [name: string, renewTime: string, durationSeconds?: number]>, now: number, asked = now): void {
+    // It was overtaken.
+    if (asked < this.#asked) return;
+    this.#asked = asked;
     const there = new Map([...renewals].map(([name, renewTime, seconds = 0]) => [name, { renewTime, slowness: Math.min(SLOWEST, Math.max(1, (1_000 * seconds) / LEASE_OVER_MS)) }]));
     const renewed = [...there].filter(([name, { renewTime }]) => this.#leases.get(name)?.renewTime !== renewTime);
     // While none is renewed it is the cluster that cannot write them, as without etcd's quorum, and the pods of all nodes would be removed. Each has its time again then.
@@ -74,7 +79,7 @@ export class HealthBook {
     const patienceMs = this.#patience(now);
     // Another was written while it was late already: else a pause for all may have begun.
     const wasPassed = (lease: Lease): boolean => ageOf(lease, this.#renewed) > LEASE_STALE_MS;
-    for (const lease of this.#leases.values()) if (ageOf(lease, now) > patienceMs && wasPassed(lease) && !this.#isStill(lease.slowness, now)) lease.isOver = true;
+    for (const lease of this.#leases.values()) if (ageOf(lease, asked) > patienceMs && wasPassed(lease) && !this.#isStill(lease.slowness, now)) lease.isOver = true;
   }
 
   /** None was renewed for longer than one of this slowness may take. */

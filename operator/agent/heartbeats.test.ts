@@ -61,6 +61,23 @@ it('gives up no node whose lease is late after the API server was away', async (
   expect(new Set(send.mock.calls.map(([type]) => type))).toEqual(new Set(['node.beat']));
 });
 
+it.each([0, 1_000, 2_000, 3_000])('gives up no node for one list that is answered late, with kubelets that renew %i ms later, and beats meanwhile', async (shift) => {
+  const began = Date.now();
+  const names = Array.from({ length: 20 }, (_, index) => `n${index}`);
+  const get = async () => {
+    if (Date.now() - began === 60_000) await new Promise((resolve) => setTimeout(resolve, 9_000));
+    return { items: names.map((name, index) => ({ metadata: { name }, spec: { renewTime: String(Math.floor((Date.now() - began - shift - 500 * index) / 10_000)) } })) };
+  };
+  const sent: [string, number][] = [];
+  const send = async (type: string) => (sent.push([type, Date.now() - began]), { outcome: 'applied' });
+  const heartbeats = new Heartbeats({ api: { get }, chain: { send }, logger: silentLogger(), places: [], committed: () => names } as unknown as HeartbeatSources);
+  heartbeats.start();
+  await vi.advanceTimersByTimeAsync(120_000);
+  heartbeats.stop();
+  expect(new Set(sent.map(([type]) => type))).toEqual(new Set(['node.beat']));
+  expect(sent).toContainEqual(['node.beat', 61_500]);
+});
+
 it('does not hold the lease of a node that has left against the next of its name', async () => {
   let [committed, leases] = [['stays', 'n'], ['stays', 'n']];
   const lost: string[] = [];

@@ -1,4 +1,5 @@
 // The agent's heartbeat: looks at each node's kubelet, signs a beat for those that are there, and gives up at once those that are not.
+import { settlesWithin } from '../../api/settlesWithin.js';
 import type { ChainWriter } from '../ledger/chainWriter.js';
 import { describeError } from '../../kube/describeError.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
@@ -53,16 +54,21 @@ export class Heartbeats {
     const beats = isTime(EVERY.beat) || this.#repeat;
     this.#repeat = false;
     try {
-      await Promise.all([this.#probe(), isTime(EVERY.leases) ? this.#readLeases() : undefined]);
+      // The beat does not wait for an API server that is slow, or away: the ledger would not either.
+      await Promise.all([this.#probe(), isTime(EVERY.leases) && settlesWithin(this.#readLeases().catch((error: unknown) => this.#failed(error)), PROBE_MS)]);
       const committed = this.sources.committed();
       this.#forgetAllBut(committed);
       const health = (name: string) => this.#book.of(name, performance.now());
       const alive = committed.filter((name) => health(name) === 'alive');
       await Promise.all([...committed.filter((name) => health(name) === 'gone').map((name) => this.#giveUp(name)), beats ? this.#beat(alive, isTime(EVERY.beat)) : undefined]);
     } catch (error) {
-      const { code, message } = describeError(error);
-      this.sources.logger.warn(`heartbeat: ${message}`, { code });
+      this.#failed(error);
     }
+  }
+
+  #failed(error: unknown): void {
+    const { code, message } = describeError(error);
+    this.sources.logger.warn(`heartbeat: ${message}`, { code });
   }
 
   #forgetAllBut(committed: readonly string[]): void {
@@ -94,7 +100,7 @@ export class Heartbeats {
       throw error;
     });
     const renewals = items.filter(({ metadata }) => byLease.has(metadata.name)).map(({ metadata, spec }) => [metadata.name, spec?.renewTime ?? '', spec?.leaseDurationSeconds] as const);
-    this.#book.leases(renewals, asked);
+    this.#book.leases(renewals, performance.now(), asked);
   }
 
   /** All at once: whoever is named later is silent while others are heard, and its pods would be removed. */

@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import type { KubeApi } from '../../kube/kubeApi.js';
 import type { ConfigMap } from '../../kube/kubeObject.js';
 import { configMapOf } from './config.js';
@@ -21,6 +21,17 @@ describe('what nodes are asked to sign', () => {
     expect(written).toMatchObject([{ metadata: PLACE }]);
     expect(toSignOn('eu-1', written[0]!)).toEqual([endpoint(1, 'eu-1'), endpoint(3, 'eu-1')]);
     expect(toSignOn('eu-3', written[0]!)).toEqual([]);
+  });
+  it('is written again after a write whose answer was lost, though it is as it was before', async () => {
+    const patch = vi.fn().mockResolvedValueOnce({}).mockRejectedValueOnce(new Error('lost')).mockResolvedValue({});
+    const wanted = [endpoint(1, 'eu-1')];
+    const reconciler = new ToSignReconciler({ api: { patch } as unknown as KubeApi, place: PLACE, wanted: () => ({ wanted, complete: true }) });
+    await reconciler.reconcile();
+    const left = wanted.pop()!;
+    await expect(reconciler.reconcile()).rejects.toThrow('lost');
+    wanted.push(left);
+    await reconciler.reconcile();
+    expect(patch).toHaveBeenCalledTimes(3);
   });
   it('is never of another node than the one that is asked', () => {
     expect(toSignOn('eu-1', { metadata: PLACE, data: { 'eu-1': JSON.stringify([endpoint(1, 'eu-2')]) } })).toEqual([]);

@@ -39,6 +39,8 @@ export class ToSignReconciler implements Reconciler {
     const text = JSON.stringify(asked.data);
     const now = performance.now();
     if (text === this.#written.text && now - this.#written.at < WRITE_AGAIN_MS) return { quiet: 'nodes are asked for these already', againMs: WRITE_AGAIN_MS };
+    // It may be written though no answer comes.
+    this.#written.at = -Infinity;
     await serverSideApply(api, RESOURCES.ConfigMap, asked);
     this.#written = { text, at: now };
     return { againMs: WRITE_AGAIN_MS };

@@ -17,6 +17,8 @@ export interface CheckContext {
   persons: Pick<PersonalNames, 'standIn'>;
   /** Labels of a namespace as the API server has them; rejects when it cannot be told. `now`: asked of it, for the watch may be behind. */
   namespaceLabels(name: string, now?: boolean): Promise<Record<string, string>>;
+  /** As they were last heard of; none where they never were. */
+  lastLabels(name: string): Record<string, string>;
   /** All namespaces as the API server has them now. */
   namespaces(): Promise<{ name: string; labels: Record<string, string> }[]>;
   /** Besides the control plane's: whose pods may reach into their nodes, and wait for no answer. */

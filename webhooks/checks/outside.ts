@@ -48,11 +48,14 @@ export async function podOutside(request: AdmissionRequest, context: CheckContex
   return factsOf(request, context, { namespace, object: podObjectOf(request), guards });
 }
 
+/** Of a pod, for the receipt of what nobody refuses; empty where it is gone, or the API server does not tell. */
+export const uidIfKnown = async (namespace: string, name: string, context: CheckContext): Promise<string> => (await context.pod(namespace, name).catch(() => undefined))?.metadata?.uid ?? '';
+
 /** Into the control plane's pods or the mainnet's, which have keys to everything. */
 export async function connectionOutside(request: AdmissionRequest, context: CheckContext): Promise<AdmissionFacts | null> {
   const { namespace: name, name: pod } = request;
   if (!holdsNobodyUp(name, context) || nothingToReach(context)) return null;
-  const object = { kind: 'Pod', namespace: name, name: pod, uid: (await context.pod(name, pod))?.metadata?.uid ?? '', specHash: '' };
+  const object = { kind: 'Pod', namespace: name, name: pod, uid: await uidIfKnown(name, pod, context), specHash: '' };
   const reaches = guard('ControlPlaneConnection', `a connection into pod ${name}/${pod} reaches what enforcement rests on`, '');
   return factsOf(request, context, { namespace: { name, labels: await labelsOutside(name, context) }, object, guards: [noted(reaches)] });
 }

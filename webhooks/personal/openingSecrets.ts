@@ -20,12 +20,13 @@ export interface WatchedNames {
   stop(): Promise<void>;
 }
 
-export function watchPersonalNames(api: KubeApi, logger: Logger, metrics: InformerMetrics): WatchedNames {
+/** `lookups`: for what a request waits for. */
+export function watchPersonalNames(api: KubeApi, logger: Logger, metrics: InformerMetrics, lookups = api): WatchedNames {
   const informer = new Informer<Secret>(api, SECRETS, logger, metrics, { query: { labelSelector: `${PERSONAL_LABEL}=true` } });
   const names = new PersonalNames({
     keep: async ({ name, salt }) => {
       const metadata = { generateName: 'person-', namespace: PERSONAL_NAMESPACE, labels: { [PERSONAL_LABEL]: 'true' } };
-      await api.create(SECRETS.collection, { metadata, type: PERSONAL_SECRET_TYPE, immutable: true, stringData: { name, salt } });
+      await lookups.create(SECRETS.collection, { metadata, type: PERSONAL_SECRET_TYPE, immutable: true, stringData: { name, salt } });
     },
   });
   informer.onChange(({ type, object }) => {

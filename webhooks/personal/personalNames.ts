@@ -1,11 +1,14 @@
 // Gives every person a commitment that stands for the name in verdicts and receipts; the openings are kept apart, so that they can be erased.
 import { randomBytes } from 'node:crypto';
 import { PERSONAL_NAMESPACE } from '../../api/labels.js';
+import { isDeclinedForGood, KubeError } from '../../kube/kubeError.js';
 import { isPersonalName, keptName, personalCommitment, type PersonalOpening } from '../../receipts/personalCommitment.js';
+
+const WITHOUT_RIGHTS = "if the namespace or the webhooks' rights there are gone, make them again (helm upgrade to the chart that is installed, or kubectl apply -f config/rbac); else the webhook server's log says why";
 
 /** Why a person's request cannot have a receipt. */
 export class NameNotKept extends Error {
-  constructor(cause: unknown, why = "if the namespace or the webhooks' rights there are gone, make them again (helm upgrade to the chart that is installed, or kubectl apply -f config/rbac); else the webhook server's log says why") {
+  constructor(cause: unknown, why = cause instanceof KubeError && !isDeclinedForGood(cause) ? 'the API server did not take it; try again in a moment' : WITHOUT_RIGHTS) {
     super(`the name of who asks could not be kept in namespace ${PERSONAL_NAMESPACE}: ${why}`, { cause });
     this.name = 'NameNotKept';
   }

@@ -81,6 +81,7 @@ export function testContext(chain = new ScriptedChain(policySet())): CheckContex
     placements: new PlacementBook(),
     persons: new PersonalNames({ keep: () => Promise.resolve() }),
     namespaceLabels: (name) => (NAMESPACES[name] ? Promise.resolve(NAMESPACES[name]) : Promise.reject(new Error(`namespace ${name} cannot be read`))),
+    lastLabels: (name) => NAMESPACES[name] ?? {},
     namespaces: () => Promise.resolve(Object.entries(NAMESPACES).map(([name, labels]) => ({ name, labels }))),
     missed: () => undefined,
     hostNamespaces: ['network-plugin'],

@@ -60,6 +60,7 @@ export class WebhookStand {
       placements: new PlacementBook(),
       persons: this.#persons.names,
       namespaceLabels: (name, now) => this.#namespaces!.labels(name, now),
+      lastLabels: (name) => this.#namespaces!.lastLabels(name),
       namespaces: () => this.#namespaces!.all(),
       hostNamespaces: HOST_NAMESPACES,
       ...liveObjects(this.#api),

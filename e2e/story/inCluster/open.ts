@@ -35,7 +35,7 @@ export interface InClusterStory extends StoryContext {
 
 export async function openInCluster({ endpoints, genesisFile, namespace, image, imagePullPolicy, workDir, agreementSeconds, kubeconfig }: InClusterOptions): Promise<InClusterStory> {
   const heard: string[] = [];
-  const api = kubeApiFor(kubeconfig, (warning) => heard.push(warning));
+  const api = kubeApiFor(kubeconfig, { warned: (warning) => heard.push(warning) });
   mkdirSync(workDir, { recursive: true });
   const keyFile = (party: string) => path.join(workDir, `${party}.key`);
   const clusterId = randomUUID();
