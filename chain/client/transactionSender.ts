@@ -20,12 +20,14 @@ interface Waiting {
 const MAX_BATCH = 500;
 const MAX_BATCH_BYTES = 3 * 1024 * 1024;
 const MAX_IN_FLIGHT = 4;
-/** Of a validator that takes nothing; the others tell it. */
-const MAX_LATER = 5_000;
+/** Of what waits for a validator that takes nothing; the others tell it. What nobody waits for may take half. */
+const MAX_WAITING_CHARACTERS = 16 * 1024 * 1024;
 
 export class TransactionSender {
   #waiting: Waiting[] = [];
   #later: Waiting[] = [];
+  /** Of both. */
+  #characters = 0;
   #laterTimer: NodeJS.Timeout | undefined;
   /** ms since the epoch. */
   #laterDue = Infinity;
@@ -39,6 +41,8 @@ export class TransactionSender {
 
   /** What the validator said; its signature is not checked here. Rejects with TransportError or ShapeError. */
   send(id: string, raw: string): Promise<SubmissionOutcome> {
+    if (this.#characters > MAX_WAITING_CHARACTERS) return Promise.reject(new TransportError('TimedOut', 'it has not taken what it was sent before'));
+    this.#characters += raw.length;
     return new Promise((resolve, reject) => {
       this.#waiting.push({ id, raw, resolve, reject });
       this.#schedule();
@@ -47,7 +51,8 @@ export class TransactionSender {
 
   /** What others have acknowledged already: handed over within so many ms, with whatever comes until then; nobody waits for the answer. */
   sendLater({ id, raw }: { id: string; raw: string }, withinMs: number): void {
-    if (this.#later.length === MAX_LATER) return;
+    if (this.#characters > MAX_WAITING_CHARACTERS / 2) return;
+    this.#characters += raw.length;
     this.#later.push({ id, raw, resolve: () => undefined, reject: () => undefined });
     const due = performance.now() + withinMs;
     if (due >= this.#laterDue) return;
@@ -76,10 +81,11 @@ export class TransactionSender {
     let bytes = 0;
     let count = 0;
     for (const { raw } of this.#waiting) {
+      if (count > 0 && (count === MAX_BATCH || bytes + raw.length > MAX_BATCH_BYTES)) break;
       bytes += raw.length;
-      if (count > 0 && (count === MAX_BATCH || bytes > MAX_BATCH_BYTES)) break;
       count += 1;
     }
+    this.#characters -= bytes;
     return this.#waiting.splice(0, count);
   }
 

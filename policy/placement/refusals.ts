@@ -21,8 +21,9 @@ interface Remembered {
   concessions: Map<string, Concessions>;
 }
 
-const MAX_REMEMBERED = 256;
-const answers = new WeakMap<PolicySet, Map<string, Remembered>>();
+/** For all sets together, since old ones are kept alive: in characters of likenesses, of which a tenant can make one as long as 250,000. */
+const REMEMBERED = { most: 4 * 2 ** 20, leastOfOne: 2 ** 14 };
+let memory = { characters: 0, answers: new WeakMap<PolicySet, Map<string, Remembered>>() };
 
 /** Everything of the facts but the pod's own name, uid and spec hash, which no rule, exception or agreement asks for; block time is the same for all pods of a block. */
 function likeness({ operation, time, user, cluster, namespace, workload, data, pod, guards, object }: AdmissionFacts): string {
@@ -45,11 +46,13 @@ function ask(set: PolicySet, facts: AdmissionFacts, node: LedgerNode, each: bool
 }
 
 function rememberedOf(set: PolicySet, facts: AdmissionFacts): Remembered {
-  let known = answers.get(set);
-  if (!known || known.size > MAX_REMEMBERED) answers.set(set, (known = new Map()));
   const alike = likeness(facts);
-  let remembered = known.get(alike);
-  if (!remembered) known.set(alike, (remembered = { byRegion: new Map(), concessions: new Map() }));
+  const known = memory.answers.get(set)?.get(alike);
+  if (known) return known;
+  if (memory.characters >= REMEMBERED.most) memory = { characters: 0, answers: new WeakMap() };
+  const remembered: Remembered = { byRegion: new Map(), concessions: new Map() };
+  memory.characters += Math.max(REMEMBERED.leastOfOne, alike.length);
+  memory.answers.set(set, (memory.answers.get(set) ?? new Map<string, Remembered>()).set(alike, remembered));
   return remembered;
 }
 

@@ -47,7 +47,7 @@ function reader(tamper: (answer: Record<string, unknown>) => object = (answer) =
   const ask = async <T>({ path: asked, read }: Question<T>): Promise<T> => {
     const query = new URL(asked, 'http://validator').searchParams;
     answers += 1;
-    return read(tamper((await route!.handle({ scope: query.get('scope')!, from: Number(query.get('from')), to: Number(query.get('to')) }, undefined as never, undefined as never)) as Record<string, unknown>));
+    return read(tamper((await route!.handle({ scope: query.get('scope')!, from: Number(query.get('from')), to: Number(query.get('to')) }, {} as never, undefined as never)) as Record<string, unknown>));
   };
   return new HistoryReader({ ask } as unknown as Validators, { chainId: 'test-chain', sets: { steps: [] }, started: true, head: head.header, certify } as unknown as HeaderChain);
 }

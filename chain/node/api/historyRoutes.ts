@@ -7,7 +7,7 @@ import type { Statement } from '../../../receipts/types.js';
 import type { HistoryEntry } from '../storage/blockStore.js';
 import { ApiError } from './apiError.js';
 import type { ApiContext } from './context.js';
-import type { LongReads } from './longReads.js';
+import type { LongReads, Steps } from './longReads.js';
 import { mustHaveHeader, mustHaveReceipt, pruned } from './pruned.js';
 import type { Parameter, Route } from './route.js';
 import { certified } from './stateRoutes.js';
@@ -40,7 +40,7 @@ export function historyRoutes(context: ApiContext, longReads: LongReads): Route[
     return store.log.entry(leaf);
   };
   /** What fits an answer of the receipts in a range, and the height up to which it is all of them: no block is parted. */
-  function* page(scope: string, from: number, to: number): Generator<undefined, { inside: Shown[]; end: number }> {
+  function* page(scope: string, from: number, to: number): Steps<{ inside: Shown[]; end: number }> {
     const inside: Shown[] = [];
     let bytes = 0;
     for (const entry of store.history(scope, from, to)) {
@@ -53,11 +53,11 @@ export function historyRoutes(context: ApiContext, longReads: LongReads): Route[
         return { inside, end: next - 1 };
       }
       inside.push({ entry, statement });
-      yield;
+      yield bytes;
     }
     return { inside, end: to };
   }
-  function* answer(scope: string, from: number, to: number, head: number): Generator<undefined, HistoryAnswer> {
+  function* answer(scope: string, from: number, to: number, head: number): Steps<HistoryAnswer> {
     const [previous, beforePrevious] = store.historyBefore(scope, from, 2);
     const { inside, end } = yield* page(scope, from, to);
     const [next, ...rest] = yield* taken(store.history(scope, end + 1, head), MAX_HISTORY_LATER + 1);
@@ -87,7 +87,7 @@ export function historyRoutes(context: ApiContext, longReads: LongReads): Route[
         height('to', 'last height'),
       ],
       answer: { type: 'object', required: ['before', 'statements', 'later', 'value', 'proof', 'header', 'certificate'] },
-      handle: async (values) => {
+      handle: async (values, { socket }) => {
         const [scope, from, to] = [values.scope as string, values.from as number, values.to as number];
         const { header, certificate, tree } = certified(context);
         if (from > to) throw new ApiError('BadRequest', `parameter "from" is ${from}, expected at most ${to}`, 'from');
@@ -95,7 +95,7 @@ export function historyRoutes(context: ApiContext, longReads: LongReads): Route[
         const key = historyKey(scope);
         // Of this head, which is not the last one any more when all is gathered.
         const proved = { value: store.get(key) ?? null, proof: tree.prove(key), header, certificate };
-        return { ...(await longReads.gather(answer(scope, from, to, header.height))), ...proved };
+        return { ...(await longReads.gather(answer(scope, from, to, header.height), socket)), ...proved };
       },
     },
   ];

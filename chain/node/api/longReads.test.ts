@@ -1,7 +1,7 @@
 // Long answers leave the thread to others, take turns, and are bounded in number.
 import { setImmediate as turn } from 'node:timers/promises';
 import { expect, it } from 'vitest';
-import { LongReads } from './longReads.js';
+import { LongReads, type Steps } from './longReads.js';
 
 function* working(steps: number, log: string[] = [], name = ''): Generator<undefined, string> {
   for (let i = 0; i < steps; i++) {
@@ -41,4 +41,28 @@ it('takes so many at once, and more when these are done', async () => {
   await expect(reads.gather(working(1))).rejects.toMatchObject({ code: 'Busy', status: 503 });
   await Promise.all(busy);
   expect(await reads.gather(working(1, [], 'next'))).toBe('next');
+});
+
+it('has a place for another address while one has them all', async () => {
+  const reads = new LongReads();
+  const answers = await Promise.allSettled([...Array.from({ length: 16 }, () => 'greedy'), 'other'].map((remoteAddress) => reads.gather(working(4, [], remoteAddress), { remoteAddress })));
+  expect(answers.slice(14)).toMatchObject([{ value: 'greedy' }, { reason: { code: 'Busy' } }, { value: 'other' }]);
+});
+
+it('finishes as many large answers as fit the memory, the oldest of each address first', async () => {
+  function* large(): Steps<string> {
+    for (const _ of working(8)) yield 12 * 2 ** 20;
+    return 'whole';
+  }
+  const reads = new LongReads();
+  const answers = await Promise.allSettled([...'aaaaaaab'].map((remoteAddress) => reads.gather(large(), { remoteAddress })));
+  expect(answers.flatMap(({ status }, at) => (status === 'fulfilled' ? at : []))).toEqual([0, 1, 2, 7]);
+});
+
+it('gathers no more for who has gone', async () => {
+  const [log, asker] = [[], { destroyed: false }];
+  const answer = new LongReads().gather(working(30, log), asker);
+  asker.destroyed = true;
+  await expect(answer).rejects.toMatchObject({ code: 'Busy' });
+  expect(log.length).toBeLessThan(3);
 });

@@ -5,7 +5,7 @@ import { PAYLOAD_TYPE, type ReceiptBundle } from '../../../receipts/types.js';
 import { setAt } from '../../ledger/validators/validatorSets.js';
 import { ApiError } from './apiError.js';
 import type { ApiContext } from './context.js';
-import type { LongReads } from './longReads.js';
+import type { LongReads, Steps } from './longReads.js';
 import { hashParameter, mustFitKey, type Parameter, type Route } from './route.js';
 import { keptFrom, mustBeKept } from './pruned.js';
 import { setSteps } from './validatorRoutes.js';
@@ -61,10 +61,10 @@ export function receiptRoutes(context: ApiContext, longReads: LongReads): Route[
         { name: 'limit', in: 'query', description: 'at most so many', type: 'integer', default: DEFAULT_LIMIT, minimum: 1, maximum: MAX_LIMIT },
       ],
       answer: { type: 'object', required: ['receipts'], properties: { receipts: { type: 'array' }, prunedBefore: { type: 'integer' } } },
-      handle: async ({ kind, namespace, name, limit }) => {
+      handle: async ({ kind, namespace, name, limit }, { socket }) => {
         mustFitKey('name', [kind, namespace, name].join(''));
         const subject = { kind: kind as string, namespace: namespace as string | undefined, name: name as string | undefined };
-        return longReads.gather(find(context, subject, limit as number));
+        return longReads.gather(find(context, subject, limit as number), socket);
       },
     },
   ];
@@ -84,7 +84,7 @@ interface Found {
   prunedBefore?: number;
 }
 
-function* find(context: ApiContext, subject: Subject, limit: number): Generator<undefined, Found> {
+function* find(context: ApiContext, subject: Subject, limit: number): Steps<Found> {
   const { store } = context;
   const receipts: ReceiptBundle[] = [];
   let [scanned, bytes] = [0, 0];
@@ -97,7 +97,7 @@ function* find(context: ApiContext, subject: Subject, limit: number): Generator<
       if (bytes > MAX_LIST_BYTES && receipts.length > 0) return { receipts };
       receipts.push(bundle);
     }
-    yield;
+    yield bytes;
   }
   // Of what was before a snapshot, not even the index is here.
   return store.headersFrom > 0 && receipts.length < limit ? { receipts, prunedBefore: store.bodiesFrom } : { receipts };

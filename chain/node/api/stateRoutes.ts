@@ -27,7 +27,7 @@ export function certified(context: ApiContext): CertifiedHead {
 /** The tree stays as it was under this header, whatever blocks come meanwhile. */
 function* proved(records: [key: string, value: string][], tree: CertifiedHead['tree']) {
   const entries: { key: string; value: string; proof: unknown }[] = [];
-  for (const [key, value] of records) yield entries.push({ key, value, proof: tree.prove(key) });
+  for (const [key, value] of records) yield void entries.push({ key, value, proof: tree.prove(key) });
   return entries;
 }
 
@@ -55,7 +55,7 @@ export function stateRoutes(context: ApiContext, longReads: LongReads): Route[] 
         { name: 'limit', in: 'query', description: 'at most so many', type: 'integer', default: MAX_ENTRIES, minimum: 1, maximum: MAX_ENTRIES },
       ],
       answer: { type: 'object', required: ['entries', 'header', 'certificate', 'more'] },
-      handle: async ({ prefix, after, limit }) => {
+      handle: async ({ prefix, after, limit }, { socket }) => {
         const { header, certificate, tree } = certified(context);
         const found: [key: string, value: string][] = [];
         let [length, more] = [0, false];
@@ -65,7 +65,7 @@ export function stateRoutes(context: ApiContext, longReads: LongReads): Route[] 
           found.push(record);
           length += record[1].length;
         }
-        return { entries: await longReads.gather(proved(found, tree)), header, certificate, more };
+        return { entries: await longReads.gather(proved(found, tree), socket), header, certificate, more };
       },
     },
     {

@@ -1,0 +1,24 @@
+// A validator that takes nothing costs its clients no more than so much memory.
+import { expect, it } from 'vitest';
+import type { Endpoint } from './endpointPool.js';
+import type { Timing } from './timing.js';
+import { TransactionSender } from './transactionSender.js';
+
+it('lets so much wait for a validator that hangs, first what somebody waits for, and more once that is gone', async () => {
+  let wake = () => {};
+  const hangs = new Promise<void>((resolve) => (wake = resolve));
+  let sent = 0;
+  const request = async ({ body }: { body: string }) => {
+    sent += (JSON.parse(body) as { transactions: string[] }).transactions.length;
+    await hangs;
+    throw new Error('asked');
+  };
+  const sender = new TransactionSender({ transport: { request } } as unknown as Endpoint, { batchMs: 0 } as Timing);
+  const raw = 'x'.repeat(2 ** 20);
+  for (let times = 0; times < 100; times++) sender.sendLater({ id: 'later', raw }, 0);
+  const answers = Array.from({ length: 100 }, () => sender.send('now', raw).catch(({ message }: Error) => message));
+  wake();
+  expect((await Promise.all(answers)).filter((message) => message === 'asked')).toHaveLength(8);
+  await expect.poll(() => sent).toBe(17);
+  await expect(sender.send('next', raw)).rejects.toThrow('asked');
+});
