@@ -185,6 +185,15 @@ it('reads its token again when it is refused, and asks once more', async () => {
   expect(await api.create('/pods', {})).toEqual({});
 });
 
+it('sends no write that it may not, and still reads', async () => {
+  const asked: unknown[] = [];
+  const { api, close } = await serverWith(({ method }, response) => void response.end(String(asked.push(method))), { mayWrite: () => false });
+  onTestFinished(close);
+  await expect(api.delete('/pods/a')).rejects.toMatchObject({ code: 'Closed' });
+  await api.get('/pods/a');
+  expect(asked).toEqual(['GET']);
+});
+
 it('waits no longer than it is told to', async () => {
   const { api, close } = await serverWith(() => undefined, { timeoutMs: 200 });
   onTestFinished(close);

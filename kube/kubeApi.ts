@@ -45,6 +45,8 @@ export interface KubeApiOptions {
   warned?: (warning: string) => void;
   /** Within which all but a watch has to be answered, to its end; 30 s when absent. What is asked again has as long once more. */
   timeoutMs?: number;
+  /** Asked in the moment in which a write would be sent, which otherwise rejects with KubeError 'Closed'. */
+  mayWrite?: () => boolean;
 }
 
 interface Asked {
@@ -170,8 +172,8 @@ export class HttpsKubeApi implements KubeApi {
     const body = content.body === undefined ? undefined : Buffer.from(JSON.stringify(content.body));
     const { headers, ...credentials } = await this.#options();
     const { hostname, port } = this.#server;
-    const { timeoutMs = TIMEOUT_MS } = this.options;
-    if (this.#closed) throw closed();
+    const { timeoutMs = TIMEOUT_MS, mayWrite } = this.options;
+    if (this.#closed || (method !== 'GET' && mayWrite?.() === false)) throw closed();
     return new Promise((resolve, reject) => {
       const request = https.request(
         {

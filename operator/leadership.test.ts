@@ -20,7 +20,8 @@ class Turns {
   stop: (() => Promise<void>)[] = [];
   anotherLeads = false;
   readonly metrics = createMetrics();
-  readonly connect = () => ({ close: () => void this.told.push('closed') }) as unknown as KubeApi;
+  mayWrite = () => false;
+  readonly connect = (mayWrite: () => boolean) => ((this.mayWrite = mayWrite), { close: () => void this.told.push('closed') } as unknown as KubeApi);
   #turn = 0;
 
   /** Whatever the API server says of nodes, it says after this. */
@@ -29,16 +30,19 @@ class Turns {
   readonly listState = vi.fn(() => Promise.resolve([]));
   readonly #client = { chainId: 'c', head: () => ({ height: 1 }), onBlock: () => undefined, listState: this.listState };
 
+  readonly election = {
+    isHeld: true,
+    acquire: (onLost: (why: string) => void) => {
+      this.lose = onLost;
+      this.told.push('lease');
+      return this.anotherLeads ? new Promise(() => undefined) : Promise.resolve();
+    },
+    release: () => Promise.resolve(void this.told.push('released')),
+    seenWithinMs: 1_000,
+  };
+
   readonly leadership = new Leadership(
-    {
-      acquire: (onLost: (why: string) => void) => {
-        this.lose = onLost;
-        this.told.push('lease');
-        return this.anotherLeads ? new Promise(() => undefined) : Promise.resolve();
-      },
-      release: () => Promise.resolve(void this.told.push('released')),
-      seenWithinMs: 1_000,
-    } as unknown as LeaderElection,
+    this.election as unknown as LeaderElection,
     { api: this.#cluster, connect: this.connect, client: this.#client, logger: silentLogger(), metrics: this.metrics, identity: 'me' } as unknown as LeadershipOptions,
     () => {
       const turn = this.#turn++;
@@ -128,6 +132,20 @@ describe('Leadership', () => {
     on.anotherLeads = true;
     await vi.waitFor(() => expect(on.leadership.notReady()).toBeUndefined(), 5_000);
     expect(on.told).not.toContain('start 1');
+  });
+
+  it('writes nothing once the lease is over, and gives its passes no time then', async () => {
+    const on = new Turns();
+    on.stop = [() => new Promise(() => undefined)];
+    void on.leadership.run();
+    await vi.waitFor(() => expect(on.told).toContain('start 0'));
+    expect(on.mayWrite()).toBe(true);
+    on.election.isHeld = false;
+    expect(on.mayWrite()).toBe(false);
+    on.lose('paused');
+    await new Promise((resolve) => setImmediate(resolve));
+    expect(on.told).toContain('closed');
+    await on.leadership.stop();
   });
 
   it('closes the API to a former leader whose work does not end, and leads again', async () => {

@@ -9,13 +9,13 @@ import { describeError } from '../kube/describeError.js';
 import type { KubeApi } from '../kube/kubeApi.js';
 import type { LeaderElection } from './runtime/leaderElection.js';
 
-/** Passes in flight that take longer are taken up again by the next leader. */
+/** Passes in flight that take longer, or have no lease any more, are taken up again by the next leader. */
 const GRACE_MS = 5_000;
 
 /** `api` is for the copies of the cluster, which all turns share. */
 export interface LeadershipOptions extends Omit<OperatorOptions, 'informers' | 'books'> {
   /** Another connection for all else that a leader asks for: closed after its turn, and with requests enough to keep everybody else waiting. */
-  connect: () => KubeApi;
+  connect: (mayWrite: () => boolean) => KubeApi;
 }
 
 export class Leadership {
@@ -90,7 +90,8 @@ export class Leadership {
   /** Until `over`, or until it cannot. */
   async #lead(over: Promise<void>): Promise<void> {
     const { client, logger, metrics, identity, connect } = this.options;
-    const api = connect();
+    // A process that was paused wakes in the middle of its passes, before it can have heard that another leads.
+    const api = connect(() => this.election.isHeld);
     const operator = (this.#operator = this.makeOperator({ ...this.options, api, informers: this.#informers, books: this.#books }));
     const turn = new AbortController();
     const starting = operator.start();
@@ -104,7 +105,7 @@ export class Leadership {
     const lost = [starting.then(() => chainLost(client, () => operator.isUnanswered, turn.signal)), informersLost(this.#informers, turn.signal)];
     await Promise.race([over, leading, ...lost]).catch((error: unknown) => this.#cannot(error));
     turn.abort();
-    await Promise.race([operator.stop(), sleep(this.graceMs)]);
+    await Promise.race([operator.stop(), this.election.isHeld ? sleep(this.graceMs) : undefined]);
     // What has not ended waits for the API server, or for a block: it changes nothing in the cluster any more.
     api.close();
     // It may have been starting still, and begun something after that, whatever came of it.

@@ -49,7 +49,7 @@ async function run(config: OperatorConfig): Promise<number> {
     new HolderWatch(),
   );
   const journal = { namespace: config.leaseNamespace, signatures: journalSignatures(client, config.key) };
-  const leadership = new Leadership(election, { api, connect: () => kubeApiFor(config.kubeconfig), client, genesis: config.genesis, logger, metrics, identity, journal, nodeAccounts: config.nodeAccounts, dns: config.dns });
+  const leadership = new Leadership(election, { api, connect: (mayWrite) => kubeApiFor(config.kubeconfig, { mayWrite }), client, genesis: config.genesis, logger, metrics, identity, journal, nodeAccounts: config.nodeAccounts, dns: config.dns });
   let reached = false;
   const health = createHealthServer({ notReady: () => (reached ? leadership.notReady() : 'the chain is not reached yet'), metrics: () => metrics.registry.metrics() }, SILENT_CONNECTION_MS);
   await listen(health, { host: config.metricsHost, port: config.metricsPort, flag: '--metrics-port' });

@@ -47,7 +47,7 @@ it('is stopped again without keeping others from hearing of the cluster', async 
   const api = clusterWith(RESOURCES.Node.collection, { metadata: { name: 'eu-1', uid: 'u', resourceVersion: '1' } });
   const [logger, metrics] = [silentLogger(), createMetrics()];
   const informers = createInformers(api, logger, metrics);
-  const former = new Operator({ api, client: {} as ChainClient, genesis: {} as Genesis, logger, metrics, informers, books: {} as PodBooks, identity: 'former' });
+  const former = new Operator({ api, client: {} as ChainClient, genesis: { consensus: {} } as Genesis, logger, metrics, informers, books: {} as PodBooks, identity: 'former' });
   await former.stop();
   const heard = vi.fn();
   informers.nodes.onChange(heard);

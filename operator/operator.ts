@@ -88,7 +88,7 @@ export class Operator {
   readonly #running = new RunningPods();
   readonly #watch: EnforcementWatch;
   readonly #services: ServiceTable;
-  readonly #lostNodes = new LostNodes();
+  readonly #lostNodes: LostNodes;
   readonly #regions: NodeRegions;
   readonly #sampler: UsageSampler;
   readonly #chain: ChainWriter;
@@ -105,6 +105,7 @@ export class Operator {
     const { api, client, genesis, logger, metrics, informers, identity, nodeAccounts, dns } = options;
     const { admissions, decisions } = options.books;
     this.#informers = informers;
+    this.#lostNodes = new LostNodes(genesis.consensus.blockTimeMs);
     this.#feed = new ChainFeed(client, logger);
     this.#services = new ServiceTable(client, logger, ({ serviceId }) => this.#controllers.services.queue.add(serviceId));
     const validators = new ValidatorWatch(client, genesis.consensus);
@@ -143,7 +144,7 @@ export class Operator {
     const turned = () => this.#controllers.waiting.somethingChanged();
     this.#watch = new EnforcementWatch({ client, running: this.#running, admissions, regions, queues: this.#controllers, report: this.#controllers.report, turned, now });
     this.#feed.onBlock((block) => {
-      now();
+      this.#watch.block();
       validators.block(block);
       this.#lostNodes.block(block);
     });
@@ -345,7 +346,7 @@ export class Operator {
     };
     const now = this.options.client.head().timestamp;
     this.options.metrics.unheardNodes.set(this.#lostNodes.unheard(now).filter(isReady).length);
-    for (const name of this.#lostNodes.silent(now, isReady)) {
+    for (const name of this.#lostNodes.toBeDeclared(isReady)) {
       if (this.#declaring.has(name)) continue;
       this.#declaring.add(name);
       this.#chain

@@ -51,4 +51,15 @@ describe('an endpoint answers', () => {
     while (performance.now() < until);
     expect(await asked).toBeGreaterThan(0);
   });
+
+  it('and is asked again then, for that time is not its own', async () => {
+    const server = refusing();
+    let asked = 0;
+    server.on('request', () => {
+      for (const until = performance.now() + 400; asked === 0 && performance.now() < until; );
+      asked += 1;
+    });
+    await answerMicros(`http://${await listening(server)}`, 200);
+    expect(asked).toBeGreaterThan(1);
+  });
 });

@@ -32,7 +32,10 @@ export function answerMicros(endpointUrl: string, withinMs = WITHIN_MS): Promise
     const done = (answered: boolean) => {
       stop();
       socket.destroy();
-      resolve(answered ? Math.round(1_000 * (performance.now() - began)) : undefined);
+      const tookMs = performance.now() - began;
+      // Longer than is waited: this program was held up.
+      if (answered && tookMs > withinMs + HELD_UP_MS) resolve(answerMicros(endpointUrl, withinMs));
+      else resolve(answered ? Math.round(1_000 * tookMs) : undefined);
     };
     const stop = patience(withinMs, () => done(false));
     // A handshake that the other side refuses, for want of a certificate or a name, is an answer too.

@@ -19,11 +19,19 @@ describe('HealthBook', () => {
     expect(book.of('a', 10_000)).toBe('alive');
   });
 
+  it('takes none for gone by the one probe of an agent that was paused', () => {
+    const book = new HealthBook();
+    book.answered('a', true, 0);
+    book.answered('a', false, 12_000);
+    expect(book.of('a', 12_000)).toBe('unknown');
+  });
+
   it('takes no node for gone because none answers any more: the agent may be cut off', () => {
     const book = new HealthBook();
     const both = (now: number) => [book.of('a', now), book.of('b', now)];
     book.answered('a', true, 0);
     book.answered('b', true, 500);
+    for (const at of [2_000, 4_000, 6_000]) for (const name of ['a', 'b']) book.answered(name, false, at);
     expect([both(7_501), both(8_001)]).toEqual([['unknown', 'alive'], ['unknown', 'unknown']]);
     // Nor because one is reached again before the others.
     for (const at of [10_000, 12_000, 14_000]) book.answered('b', true, at);
@@ -32,6 +40,7 @@ describe('HealthBook', () => {
     expect(both(16_000)).toEqual(['gone', 'alive']);
     // One that left long ago is none of several.
     book.answered('b', true, 700_000);
+    for (const at of [702_000, 704_000, 706_000]) book.answered('b', false, at);
     expect(book.of('b', 708_000)).toBe('gone');
   });
 

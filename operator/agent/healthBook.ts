@@ -14,6 +14,8 @@ const LATER_THAN_MOST = 1.7;
 const FORGOTTEN_MS = 600_000;
 /** Three probes in a row, 2 s apart, and the time they take: a busy machine misses one or two. */
 const UNANSWERED_MS = 7_500;
+/** An agent that was paused has made fewer in that time. */
+const UNANSWERED_PROBES = 3;
 /** Others answered those probes: else it may be the agent that reaches nobody. */
 const MISSED_MS = 5_000;
 
@@ -34,6 +36,8 @@ const ageOf = ({ at, slowness }: Lease, now: number): number => (now - at) / slo
 export class HealthBook {
   /** When the health address answered last. */
   readonly #answered = new Map<string, number>();
+  /** How often it has not since. */
+  readonly #missed = new Map<string, number>();
   /** Since when some have answered without a pause for all, and when one did last. */
   #heard = { since: 0, last: 0 };
   readonly #leases = new Map<string, Lease>();
@@ -48,6 +52,7 @@ export class HealthBook {
 
   /** The health address answered, or did not. What never answered says nothing. */
   answered(name: string, ok: boolean, now: number): void {
+    this.#missed.set(name, ok ? 0 : (this.#missed.get(name) ?? 0) + 1);
     if (!ok) return;
     this.#heard = { since: now - this.#heard.last > UNANSWERED_MS ? now : this.#heard.since, last: now };
     this.#answered.set(name, now);
@@ -56,6 +61,7 @@ export class HealthBook {
   /** Of a node that has left: the next of its name is another, and its lease says nothing of how late others are. */
   forget(name: string): void {
     this.#answered.delete(name);
+    this.#missed.delete(name);
     this.#leases.delete(name);
   }
 
@@ -115,7 +121,7 @@ export class HealthBook {
 
   of(name: string, now: number): Health {
     const answered = this.#answered.get(name);
-    if (answered !== undefined) return now - answered <= UNANSWERED_MS ? 'alive' : this.#isMissed(answered, now) ? 'gone' : 'unknown';
+    if (answered !== undefined) return now - answered <= UNANSWERED_MS ? 'alive' : this.#missed.get(name)! >= UNANSWERED_PROBES && this.#isMissed(answered, now) ? 'gone' : 'unknown';
     const lease = this.#leases.get(name);
     if (!lease) return 'unknown';
     // As of the last look at the leases: what was not looked at is not held against a node.

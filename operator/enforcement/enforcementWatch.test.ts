@@ -82,6 +82,16 @@ describe('what time ends', () => {
     expect([59_999, 1, 86_400_000].map(looksAfter)).toEqual([0, 1, 1]);
   });
 
+  it('a rule that expired while the machine slept, with the next block', () => {
+    const { watch, looked } = started(aPolicySet({ rules: [aTrafficRule('until', { light: 'Yellow', obligations: [{ type: 'expire', parameters: { at: inAMinute } }] })] }));
+    watch.block();
+    expect(looked).toEqual([]);
+    vi.setSystemTime(NOON + 7_200_000);
+    watch.block();
+    watch.block();
+    expect([looked, vi.getTimerCount()]).toEqual([['a'], 0]);
+  });
+
   it('a rule’s time of day, each time that it ends or begins', () => {
     const { looked } = started(aPolicySet({ rules: [aTrafficRule('by-day', { conditions: { timeWindow: { from: '08:00', to: '12:01' } } })] }));
     const looksAfter = (ms: number) => (vi.advanceTimersByTime(ms), looked.length);

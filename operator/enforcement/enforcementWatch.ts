@@ -22,6 +22,8 @@ export const networkPauseMs = (pods: number): number => Math.min(1_000, pods / 4
 const GATHER_MS = 100;
 /** Bound, running and ready come one after the other. */
 const SETTLED_MS = 500;
+/** More than blocks are late. */
+const JUMP_MS = 15_000;
 /** setTimeout takes no more; it is then set again. */
 const LONGEST_TIMER_MS = 2 ** 31 - 1;
 
@@ -63,13 +65,27 @@ export class EnforcementWatch {
   #ending: NodeJS.Timeout | undefined;
   /** What ended until then has been followed; ms since the epoch. */
   #followed = 0;
+  /** How far the validators' time was ahead of that of this program's timers, when all of these were set. */
+  #aheadMs = Infinity;
 
   constructor(private readonly sources: WatchSources) {}
 
   /** When the admissions are loaded, so that a full scan asks the ledger nothing pod by pod. */
   start(): void {
     this.#set = this.sources.client.policySet();
+    this.#followTime();
+  }
+
+  /** To be called with every block. Timers do not run while a machine sleeps. */
+  block(): void {
+    if (this.sources.now() - performance.now() < this.#aheadMs + JUMP_MS) return;
+    this.#followTime();
+    this.sources.turned();
+  }
+
+  #followTime(): void {
     this.#followed = this.sources.now();
+    this.#aheadMs = this.#followed - performance.now();
     this.everything();
     this.#awaitEnding();
   }

@@ -23,6 +23,10 @@ export class LostNodes {
   readonly #beating = new Map<string, { since: number; last: number }>();
   /** Height of what the ledger said at the beginning. */
   #begunAt = 0;
+  /** Times of the last block, and of the first since the chain last stood still, or since this looks. */
+  #running = { since: 0, last: 0 };
+
+  constructor(private readonly blockTimeMs = 0) {}
 
   /** Why it is lost; undefined when it is not. */
   readonly why = (node: string): string | undefined => this.#lost.get(node);
@@ -37,6 +41,7 @@ export class LostNodes {
 
   /** To be called with every block, before its receipts. */
   block({ header: { height, timestamp }, transactions, statements }: FinalisedBlock): void {
+    this.#running = { since: timestamp - this.#running.last > this.blockTimeMs + NODE_SILENT_MS ? timestamp : this.#running.since, last: timestamp };
     for (const [index, raw] of transactions.entries()) {
       if (!raw.includes('"type":"node.beat"')) continue;
       const { body } = JSON.parse(raw) as SignedTransaction;
@@ -67,6 +72,12 @@ export class LostNodes {
     const returned = isLeftOut(details) ? [...this.#lost.keys()].filter((name) => this.#beats.get(name)?.time === timestamp) : ((details as { returned?: string[] } | undefined)?.returned ?? []);
     for (const name of returned) this.#lost.delete(name);
     return returned;
+  }
+
+  /** Those that are silent as of the last block. While the chain stood still nobody could be heard, and all machines may have been paused: each has its time again. */
+  toBeDeclared(isReady: (node: string) => boolean): string[] {
+    const { since, last } = this.#running;
+    return last - since > NODE_SILENT_MS + MARGIN_MS ? this.silent(last, isReady) : [];
   }
 
   /** Nodes that have beaten and do so no more, lost or not. */

@@ -220,7 +220,9 @@ describe('LeaderElection', () => {
     now = 9_999;
     await new Promise((resolve) => setTimeout(resolve, 20));
     expect(lost).not.toHaveBeenCalled();
+    expect(one.isHeld).toBe(true);
     now = 20_001;
+    expect(one.isHeld, 'before any timer has rung').toBe(false);
     await vi.waitFor(() => expect(lost).toHaveBeenCalledWith('the lease could not be renewed for 10000 ms'));
   });
 

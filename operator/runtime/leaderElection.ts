@@ -94,6 +94,11 @@ export class LeaderElection {
     if (!this.#stopped) this.#leading = this.#keep(onLost);
   }
 
+  /** Whether nobody else can have taken it by now, as far as this machine's clock tells. */
+  get isHeld(): boolean {
+    return this.#mine && this.now() < this.#held.until;
+  }
+
   /** Ms within which those that stand by see a lease that was given back. */
   get seenWithinMs(): number {
     return this.options.renewMs + 2 * this.options.retryMs;
