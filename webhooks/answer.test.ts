@@ -3,9 +3,10 @@ import { describe, expect, it } from 'vitest';
 import { LABELS } from '../api/labels.js';
 import { ChainError } from '../chain/client/chainError.js';
 import { KubeError } from '../kube/kubeError.js';
+import { personalCommitment, type PersonalOpening } from '../receipts/personalCommitment.js';
 import { answerMutating, answerValidating } from './answer.js';
 import { PersonalNames } from './personal/personalNames.js';
-import { policySet, sovereigntySpec, testContext, testPod, testRequest } from './testing/samples.js';
+import { clusterSpec, policySet, resourceRequest, sovereigntySpec, testContext, testPod, testRequest } from './testing/samples.js';
 
 const internal = testPod({
   metadata: {
@@ -170,6 +171,21 @@ describe('answerValidating', () => {
       const { answer } = await answerValidating(testRequest(request), context);
       expect([answer.allowed, context.client.verdicts]).toMatchObject([decision === 'allow', [{ verdict: { decision } }]]);
     });
+  });
+
+  it("has receipts by the name that is still being kept, also of a person's second request", async () => {
+    const openings: PersonalOpening[] = [];
+    const context = { ...testContext(), persons: new PersonalNames({ keep: (opening) => new Promise(() => openings.push(opening)) }) };
+    const ask = () => answerValidating(testRequest({ namespace: 'enc-system', object: testPod({ spec: { hostPID: true, containers: [] } }) }), context);
+    expect([await ask(), await ask()]).toMatchObject([{ decision: 'refused' }, { decision: 'refused' }]);
+    expect(context.client.verdicts.map(({ facts }) => facts.user)).toEqual([...openings, ...openings].map(personalCommitment));
+  });
+
+  it('allows what its receipt allows, though the API server tells nothing to warn of', async () => {
+    const context = testContext();
+    const namespaces = () => (context.client.verdicts.length === 0 ? context.namespaces() : new Promise<never>(() => undefined));
+    const { answer } = await answerValidating(resourceRequest('EncCluster', clusterSpec, { name: 'eu-cluster' }), { ...context, namespaces });
+    expect(answer).toMatchObject({ allowed: true, warnings: expect.arrayContaining([expect.stringContaining('did not tell')]) as unknown });
   });
 
   it('says to try again where a name was not kept for a fault that passes', async () => {

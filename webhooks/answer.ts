@@ -11,7 +11,7 @@ import type { Check, CheckContext } from './checks/check.js';
 import { holdsNobodyUp } from './checks/enforcement.js';
 import { NameNotKept } from './personal/personalNames.js';
 import { registrationFor, type Registration } from './registry.js';
-import { withoutWaiting } from './withoutWaiting.js';
+import { inTime, withoutWaiting } from './withoutWaiting.js';
 
 /** Codes with which validators refuse a verdict because their policies moved on meanwhile. */
 const POLICY_RACE = new Set(['VerdictMismatch', 'UnknownPolicyHeight', 'StalePolicyHeight']);
@@ -20,6 +20,7 @@ const UNRECORDABLE = new Set(['Malformed', 'TooLarge', 'TooNew', 'AdmissionConfl
 const ATTEMPTS = 2;
 const RACE_PATIENCE_MS = 2_000;
 const LOOK_EVERY_MS = 20;
+const WARNINGS_MS = 2_000;
 
 export interface Answered {
   answer: AdmissionAnswer;
@@ -75,17 +76,14 @@ async function otherPolicySet(client: ChainClient, policyHeight: number): Promis
 
 /**
  * The request as a receipt tells it, with its facts; null when it is not the check's concern. A person's name is kept only for what leaves a receipt, so that where
- * it cannot be kept everything else goes on; and of what goes on in any case, a receipt of somebody who cannot be named is better than none.
+ * it cannot be kept everything else goes on.
  */
 async function gather(request: AdmissionRequest, check: Check, context: CheckContext): Promise<{ asked: AdmissionRequest; facts: AdmissionFacts } | null> {
   const named = async (dryRun: boolean) => ({ ...request, user: await context.persons.standIn(request.user, dryRun) });
   const first = await named(true);
   const facts = await check(first, context);
   if (facts === null || request.dryRun) return facts && { asked: first, facts };
-  const asked = await named(false).catch((error: unknown) => {
-    if (error instanceof NameNotKept && isLetThrough(request, context)) return first;
-    throw error;
-  });
+  const asked = await named(false);
   const kept = asked.user === first.user ? facts : await check(asked, context);
   return kept && { asked, facts: kept };
 }
@@ -166,7 +164,7 @@ function isLetThrough({ resource, subResource, namespace, user }: AdmissionReque
 /** Its receipt says that it is allowed: nothing refuses it any more. */
 async function warningsOf(request: AdmissionRequest, { warn }: Registration, context: CheckContext): Promise<string[]> {
   try {
-    return (await warn?.(request, context)) ?? [];
+    return warn ? await inTime(Promise.resolve(warn(request, context)), WARNINGS_MS) : [];
   } catch (error) {
     if (error instanceof KubeError) return ['the API server did not tell what this changes for pods that run'];
     throw error;

@@ -1,8 +1,9 @@
 import { expect, it, vi } from 'vitest';
 import { ChainError } from '../chain/client/chainError.js';
 import type { KubeApi } from '../kube/kubeApi.js';
+import { KubeError } from '../kube/kubeError.js';
 import { aPolicySet } from '../policy/testing/builders.js';
-import { recordTampering, tamperingFacts, watchConfigurations, type Tampering } from './configurationWatch.js';
+import { recordTampering, tamperingFacts, tamperingsFound, watchConfigurations, type Tampering } from './configurationWatch.js';
 import type { Logger } from './logger.js';
 import { CONFIGURATION, FIELD_MANAGER } from './ownObjects.js';
 
@@ -24,6 +25,11 @@ it('says of no user that it was him: whoever writes may call himself as he likes
   const kind = 'ValidatingWebhookConfiguration';
   const facts = tamperingFacts({ kind, operation: 'UPDATE', hooks: ['admission'], object: { kind, metadata: { name: CONFIGURATION, uid: 'u', managedFields } } }, 1);
   expect(facts.user).toBe('');
+});
+
+it("takes a gateway's 404 for no deletion", async () => {
+  const api = { get: () => Promise.reject(KubeError.fromAnswer('GET', 404, 'no route')) };
+  await expect(tamperingsFound(api, [{ kind: 'ValidatingWebhookConfiguration', metadata: { name: CONFIGURATION } }])).rejects.toThrow('no route');
 });
 
 it('finds out who wrote it', async () => {

@@ -11,7 +11,7 @@ import type { AdmissionFacts } from '../policy/types.js';
 import { guard } from '../policy/violation.js';
 import type { CheckContext } from './checks/check.js';
 import type { Logger } from './logger.js';
-import { CONFIGURATION, FIELD_MANAGER, locationOf, orNothing } from './ownObjects.js';
+import { CONFIGURATION, FIELD_MANAGER, ifThere, locationOf } from './ownObjects.js';
 import { tamperedHooks, type Hooked } from './tamperedHooks.js';
 
 /** Between two repairs of one: in an upgrade, programs of two versions each put right what the other wrote, until the old ones are gone. */
@@ -73,7 +73,7 @@ export async function recordTampering({ client, now }: Pick<CheckContext, 'clien
 export async function tamperingsFound(api: Pick<KubeApi, 'get'>, wanted: readonly Hooked[]): Promise<Tampering[]> {
   const look = async (mine: Hooked): Promise<Tampering> => {
     const { kind, metadata } = mine;
-    const live = await orNothing(404, api.get<Hooked>(locationOf(mine)));
+    const live = await ifThere(api.get<Hooked>(locationOf(mine)));
     return { kind, operation: live ? 'UPDATE' : 'DELETE', object: live ?? { kind, metadata }, hooks: tamperedHooks(mine, live) };
   };
   return (await Promise.all(wanted.map(look))).filter(({ hooks }) => hooks.length > 0);

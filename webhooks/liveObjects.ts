@@ -1,10 +1,11 @@
 // Objects that a request does not carry: those that it only names, and the LimitRanges of its namespace.
 import type { KubeApi } from '../kube/kubeApi.js';
-import { isKubeError, isTooLong } from '../kube/kubeError.js';
+import { isTooLong } from '../kube/kubeError.js';
 import { RESOURCES, within, type KubeList } from '../kube/kubeObject.js';
 import type { LimitRangeLike } from '../policy/pod/limitRanges.js';
 import type { KubeObject } from './admission/review.js';
 import type { CheckContext } from './checks/check.js';
+import { ifThere } from './ownObjects.js';
 
 /** Of all in a namespace, as JSON. Beyond, a template is judged without them; its pods never are. */
 const LIMIT_RANGE_BYTES = 256 * 1024;
@@ -14,9 +15,7 @@ const whoAndWhere = ({ metadata: { uid = '', labels = {} } = {}, spec }: KubeObj
 
 /** Asked live: another of the same name may have come since. */
 export function liveObjects(api: KubeApi): Pick<CheckContext, 'pod' | 'workload' | 'service' | 'limitRanges'> {
-  const live = (kind: 'Pod' | 'Workload' | 'Service', namespace: string, name: string) =>
-    // Only the API server's own word says that there is none: a gateway before it has a 404 too.
-    api.get<KubeObject>(RESOURCES[kind].path(name, namespace)).catch((error: unknown) => (isKubeError(error, 'NotFound') ? undefined : Promise.reject(error)));
+  const live = (kind: 'Pod' | 'Workload' | 'Service', namespace: string, name: string) => ifThere(api.get<KubeObject>(RESOURCES[kind].path(name, namespace)));
   return {
     pod: (namespace, name) => live('Pod', namespace, name).then((pod) => pod && whoAndWhere(pod)),
     workload: (namespace, name) => live('Workload', namespace, name),

@@ -33,7 +33,7 @@ import { certificateFor, Upkeep } from './upkeep.js';
 /** Under load, verdicts of so many milliseconds go to the validators together. */
 const GATHER_MS = 40;
 /** Less than the API server waits for an answer: what hangs for longer would only keep a connection from the next request. */
-const LOOKUP_MS = 6_000;
+const LOOKUP_MS = 8_000;
 const LAST_ANSWERS_MS = 8_000;
 
 const badConfig = (message: string) => new ConfigError(message);

@@ -6,7 +6,7 @@ import { RESOURCES } from '../kube/kubeObject.js';
 import { serverSideApply } from '../kube/serverSideApply.js';
 import { REACHING_PATH } from './checks/hostVolume.js';
 import { LACKS_IDENTITY } from './identityPolicy.js';
-import { apply, CONFIGURATION, FIELD_MANAGER, OPERATOR_USER, orNothing, locationOf } from './ownObjects.js';
+import { apply, CONFIGURATION, FIELD_MANAGER, ifThere, OPERATOR_USER, orNothing, locationOf } from './ownObjects.js';
 import { registry, type Registration } from './registry.js';
 import { PATHS } from './server.js';
 import { mended, tamperedHooks, type Hooked } from './tamperedHooks.js';
@@ -213,7 +213,7 @@ async function registered(api: KubeApi, own: Hooked): Promise<Registered> {
   const { apiVersion, kind, metadata } = own;
   // By an apply, whose right RBAC can limit to one name; and as another manager, who takes out nothing that a replica has written meanwhile.
   const make = () => serverSideApply<Hooked>(api, RESOURCES[kind], { apiVersion, kind, metadata }, `${FIELD_MANAGER}-first`);
-  const { webhooks, metadata: live } = (await orNothing(404, api.get<Hooked>(locationOf(own)))) ?? (await make());
+  const { webhooks, metadata: live } = (await ifThere(api.get<Hooked>(locationOf(own)))) ?? (await make());
   const bundle = (webhooks?.[0]?.['clientConfig'] as { caBundle?: string } | undefined)?.caBundle ?? '';
   return { authority: Buffer.from(bundle, 'base64').toString('utf8'), resourceVersion: live.resourceVersion };
 }

@@ -2,21 +2,23 @@
 import { settlesWithin } from '../api/settlesWithin.js';
 import { KubeError } from '../kube/kubeError.js';
 import type { CheckContext } from './checks/check.js';
-import { NameNotKept } from './personal/personalNames.js';
 
 /** Of the 3 s that the API server waits (register.ts); the rest is the validators'. */
 const LOOKUPS_MS = 1_200;
 
-const late = () => new KubeError('Unreachable', 0, `no answer within ${LOOKUPS_MS} ms`);
+/** Rejects with KubeError where the API server has not answered by then. */
+export const inTime = async <T>(asked: Promise<T>, ms: number): Promise<T> =>
+  (await settlesWithin(asked, Math.max(0, ms))) ? asked : Promise.reject(new KubeError('Unreachable', 0, 'no answer in time'));
 
 /** For one request, from now on. */
 export function withoutWaiting(context: CheckContext): CheckContext {
   const until = performance.now() + LOOKUPS_MS;
-  const soon = async <T>(asked: Promise<T>, fault: () => Error = late): Promise<T> => ((await settlesWithin(asked, Math.max(0, until - performance.now()))) ? asked : Promise.reject(fault()));
+  const soon = <T>(asked: Promise<T>): Promise<T> => inTime(asked, until - performance.now());
   return {
     ...context,
     namespaceLabels: (name, now) => soon(context.namespaceLabels(name, now)).catch(() => context.lastLabels(name)),
     pod: (namespace, name) => soon(context.pod(namespace, name)),
-    persons: { standIn: (name, dryRun) => soon(context.persons.standIn(name, dryRun), () => new NameNotKept(late())) },
+    // A name that is still being written will open it; else the receipt is of somebody who cannot be named.
+    persons: { standIn: (name, dryRun) => soon(context.persons.standIn(name, dryRun)).catch(() => context.persons.standIn(name, true)) },
   };
 }

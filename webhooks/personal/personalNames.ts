@@ -23,34 +23,36 @@ export interface OpeningStore {
 }
 
 export class PersonalNames {
-  readonly #known = new Map<string, Promise<string>>();
+  /** `kept`: where this process writes its opening. */
+  readonly #known = new Map<string, { commitment: string; kept?: Promise<string> }>();
 
   constructor(private readonly store: OpeningStore) {}
 
   /**
-   * The name of a program as it is; a person's as the same commitment until it is erased. Nothing is kept of a dry run. Rejects with NameNotKept
+   * The name of a program as it is; a person's as the same commitment until it is erased. A dry run keeps nothing and waits for nothing. Others reject with NameNotKept
    * when a new opening cannot be kept: a name that nobody could ever tell would make the receipt worthless.
    */
   standIn(name: string, dryRun: boolean): Promise<string> {
     if (!isPersonalName(name)) return Promise.resolve(name);
     const user = keptName(name);
     const known = this.#known.get(user);
-    if (known) return known;
+    if (known) return (dryRun ? undefined : known.kept) ?? Promise.resolve(known.commitment);
     const opening = { name: user, salt: randomBytes(32).toString('hex') };
-    if (dryRun) return Promise.resolve(personalCommitment(opening));
+    const commitment = personalCommitment(opening);
+    if (dryRun) return Promise.resolve(commitment);
     if (this.#known.size >= MOST_NAMES) return Promise.reject(new NameNotKept('too many names', `it has ${MOST_NAMES} names; erase those that are not needed, or that somebody has made up, with kubectl --as system:eraser --as-group system:masters (docs/receipts.md#names-of-persons)`));
-    const made = this.store.keep(opening).then(
-      () => personalCommitment(opening),
+    const kept = this.store.keep(opening).then(
+      () => commitment,
       (cause: unknown) => Promise.reject(new NameNotKept(cause)),
     );
-    this.#known.set(user, made);
-    made.catch(() => this.#known.delete(user));
-    return made;
+    this.#known.set(user, { commitment, kept });
+    kept.catch(() => this.#known.delete(user));
+    return kept;
   }
 
   /** Another replica, or an earlier run, made it. The first that is known stays. */
   learn(opening: PersonalOpening): void {
-    if (!this.#known.has(opening.name)) this.#known.set(opening.name, Promise.resolve(personalCommitment(opening)));
+    if (!this.#known.has(opening.name)) this.#known.set(opening.name, { commitment: personalCommitment(opening) });
   }
 
   /** It was erased: who comes again gets another. */
