@@ -65,7 +65,7 @@ async function serverWith(answer: RequestListener, options: KubeApiOptions = {},
     api.close();
     server.close();
   };
-  return { api, close };
+  return { api, close, server };
 }
 
 it('takes no more of an answer than it is to, whatever a kubelet sends', async () => {
@@ -187,11 +187,26 @@ it('reads its token again when it is refused, and asks once more', async () => {
 
 it('sends no write that it may not, and still reads', async () => {
   const asked: unknown[] = [];
-  const { api, close } = await serverWith(({ method }, response) => void response.end(String(asked.push(method))), { mayWrite: () => false });
+  let may = true;
+  const { api, close } = await serverWith(({ method }, response) => void response.end(String(asked.push(method))), { mayWrite: () => may });
   onTestFinished(close);
-  await expect(api.delete('/pods/a')).rejects.toMatchObject({ code: 'Closed' });
+  // More than there are connections.
+  await Promise.all(Array.from({ length: 100 }, () => api.create('/pods', {})));
+  expect(asked.splice(0)).toHaveLength(100);
+  may = false;
+  await expect(api.delete('/pods/a')).rejects.toThrow('was closed here');
   await api.get('/pods/a');
   expect(asked).toEqual(['GET']);
+});
+
+it('asks whether it may when its handshake is over', async () => {
+  let isConnected = false;
+  const asked = vi.fn<RequestListener>((_request, response) => void response.end('1'));
+  const { api, close, server } = await serverWith(asked, { mayWrite: () => !isConnected });
+  onTestFinished(close);
+  server.on('connection', () => (isConnected = true));
+  await expect(api.delete('/pods/a')).rejects.toThrow('was closed here');
+  expect(asked).not.toHaveBeenCalled();
 });
 
 it('waits no longer than it is told to', async () => {

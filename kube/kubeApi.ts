@@ -4,6 +4,7 @@ import { constants } from 'node:buffer';
 import type { ClientRequest, IncomingMessage, RequestOptions } from 'node:http';
 import https from 'node:https';
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { TLSSocket } from 'node:tls';
 import { Gate } from '../api/gate.js';
 import { parseAnswer } from '../api/parseAnswer.js';
 import { readBody, readBytes } from '../api/readBody.js';
@@ -45,7 +46,7 @@ export interface KubeApiOptions {
   warned?: (warning: string) => void;
   /** Within which all but a watch has to be answered, to its end; 30 s when absent. What is asked again has as long once more. */
   timeoutMs?: number;
-  /** Asked in the moment in which a write would be sent, which otherwise rejects with KubeError 'Closed'. */
+  /** Asked in the moment in which a write would be sent, which otherwise rejects as if the API server had not answered. */
   mayWrite?: () => boolean;
 }
 
@@ -133,6 +134,11 @@ function secondsUntilAgain({ statusCode, headers }: IncomingMessage, tries: numb
   return statusCode === BUSY.status && seconds <= BUSY.longestSeconds && tries < BUSY.tries ? seconds : undefined;
 }
 
+/** When what is written leaves at once: it waits neither for a connection nor for a handshake. */
+function whenSecure(request: ClientRequest, send: () => void): void {
+  request.once('socket', (socket) => ((socket as TLSSocket).getFinished() === undefined ? socket.once('secureConnect', send) : send()));
+}
+
 const closed = () => new KubeError('Closed', 0, 'the connection to the API server was closed here');
 
 export class HttpsKubeApi implements KubeApi {
@@ -173,7 +179,7 @@ export class HttpsKubeApi implements KubeApi {
     const { headers, ...credentials } = await this.#options();
     const { hostname, port } = this.#server;
     const { timeoutMs = TIMEOUT_MS, mayWrite } = this.options;
-    if (this.#closed || (method !== 'GET' && mayWrite?.() === false)) throw closed();
+    if (this.#closed) throw closed();
     return new Promise((resolve, reject) => {
       const request = https.request(
         {
@@ -206,7 +212,8 @@ export class HttpsKubeApi implements KubeApi {
         if (method === 'GET' && request.reusedSocket && cause.code === 'ECONNRESET' && !signal?.aborted) this.#open(method, path, content, way).then(resolve, reject);
         else reject(new KubeError('Unreachable', 0, `${method} ${path}: ${cause.message}`, { cause }));
       });
-      request.end(body);
+      if (method === 'GET' || !mayWrite) request.end(body);
+      else whenSecure(request, () => (mayWrite() ? request.end(body) : end()));
     });
   }
 

@@ -134,17 +134,18 @@ describe('Leadership', () => {
     expect(on.told).not.toContain('start 1');
   });
 
-  it('writes nothing once the lease is over, and gives its passes no time then', async () => {
+  it('writes nothing once the lease is over, nor when the next turn has it again', async () => {
     const on = new Turns();
-    on.stop = [() => new Promise(() => undefined)];
     void on.leadership.run();
     await vi.waitFor(() => expect(on.told).toContain('start 0'));
-    expect(on.mayWrite()).toBe(true);
+    const first = on.mayWrite;
+    expect(first()).toBe(true);
     on.election.isHeld = false;
-    expect(on.mayWrite()).toBe(false);
+    expect(first()).toBe(false);
     on.lose('paused');
-    await new Promise((resolve) => setImmediate(resolve));
-    expect(on.told).toContain('closed');
+    on.election.isHeld = true;
+    await vi.waitFor(() => expect(on.told).toContain('start 1'));
+    expect([first(), on.mayWrite()]).toEqual([false, true]);
     await on.leadership.stop();
   });
 

@@ -9,11 +9,11 @@ import { describeError } from '../kube/describeError.js';
 import type { KubeApi } from '../kube/kubeApi.js';
 import type { LeaderElection } from './runtime/leaderElection.js';
 
-/** Passes in flight that take longer, or have no lease any more, are taken up again by the next leader. */
+/** Passes in flight that take longer are taken up again by the next leader. Also without the lease, they hear what came of their writes. */
 const GRACE_MS = 5_000;
 
 /** `api` is for the copies of the cluster, which all turns share. */
-export interface LeadershipOptions extends Omit<OperatorOptions, 'informers' | 'books'> {
+export interface LeadershipOptions extends Omit<OperatorOptions, 'informers' | 'books' | 'mayWrite'> {
   /** Another connection for all else that a leader asks for: closed after its turn, and with requests enough to keep everybody else waiting. */
   connect: (mayWrite: () => boolean) => KubeApi;
 }
@@ -91,8 +91,9 @@ export class Leadership {
   async #lead(over: Promise<void>): Promise<void> {
     const { client, logger, metrics, identity, connect } = this.options;
     // A process that was paused wakes in the middle of its passes, before it can have heard that another leads.
-    const api = connect(() => this.election.isHeld);
-    const operator = (this.#operator = this.makeOperator({ ...this.options, api, informers: this.#informers, books: this.#books }));
+    const mayWrite = (): boolean => this.#operator === operator && this.election.isHeld;
+    const api = connect(mayWrite);
+    const operator = (this.#operator = this.makeOperator({ ...this.options, api, mayWrite, informers: this.#informers, books: this.#books }));
     const turn = new AbortController();
     const starting = operator.start();
     const leading = starting.then(() => {
@@ -105,7 +106,7 @@ export class Leadership {
     const lost = [starting.then(() => chainLost(client, () => operator.isUnanswered, turn.signal)), informersLost(this.#informers, turn.signal)];
     await Promise.race([over, leading, ...lost]).catch((error: unknown) => this.#cannot(error));
     turn.abort();
-    await Promise.race([operator.stop(), this.election.isHeld ? sleep(this.graceMs) : undefined]);
+    await Promise.race([operator.stop(), sleep(this.graceMs)]);
     // What has not ended waits for the API server, or for a block: it changes nothing in the cluster any more.
     api.close();
     // It may have been starting still, and begun something after that, whatever came of it.

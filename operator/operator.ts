@@ -49,6 +49,8 @@ export interface OperatorOptions {
   /** These two may have been started already. */
   informers: Informers;
   books: PodBooks;
+  /** Whether it still leads; always when absent. */
+  mayWrite?: () => boolean;
   /** Name of this process in events. */
   identity: string;
   /** Where the next leader finds what has no receipt yet; nowhere when absent. */
@@ -109,7 +111,7 @@ export class Operator {
     this.#feed = new ChainFeed(client, logger);
     this.#services = new ServiceTable(client, logger, ({ serviceId }) => this.#controllers.services.queue.add(serviceId));
     const validators = new ValidatorWatch(client, genesis.consensus);
-    const chain = (this.#chain = new ChainWriter(client, metrics));
+    const chain = (this.#chain = new ChainWriter(client, metrics, options.mayWrite));
     const journal = (this.#journal = new Journal({ api, client, chain, logger, store: options.journal && new JournalStore(api, logger, options.journal) }));
     const events = new EventRecorder(api, logger, identity);
     this.#leftAside = new LeftAside([informers.workloads, informers.services], events);
@@ -141,7 +143,10 @@ export class Operator {
       dns,
       now,
     });
-    const turned = () => this.#controllers.waiting.somethingChanged();
+    const turned = () => {
+      this.#controllers.waiting.somethingChanged();
+      for (const { addAll } of [this.#controllers.agreements, this.#controllers.policyExceptions]) addAll();
+    };
     this.#watch = new EnforcementWatch({ client, running: this.#running, admissions, regions, queues: this.#controllers, report: this.#controllers.report, turned, now });
     this.#feed.onBlock((block) => {
       this.#watch.block();

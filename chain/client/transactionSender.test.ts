@@ -17,8 +17,10 @@ it('lets so much wait for a validator that hangs, first what somebody waits for,
   const raw = 'x'.repeat(2 ** 20);
   for (let times = 0; times < 100; times++) sender.sendLater({ id: 'later', raw }, 0);
   const answers = Array.from({ length: 100 }, () => sender.send('now', raw).catch(({ message }: Error) => message));
+  const small = sender.send('small', 'x').catch(({ message }: Error) => message);
   wake();
-  expect((await Promise.all(answers)).filter((message) => message === 'asked')).toHaveLength(8);
-  await expect.poll(() => sent).toBe(17);
+  expect(await small).toBe('asked');
+  expect((await Promise.all(answers)).filter((message) => message === 'asked')).toHaveLength(4);
+  await expect.poll(() => sent).toBe(14);
   await expect(sender.send('next', raw)).rejects.toThrow('asked');
 });

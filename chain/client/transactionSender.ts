@@ -20,8 +20,9 @@ interface Waiting {
 const MAX_BATCH = 500;
 const MAX_BATCH_BYTES = 3 * 1024 * 1024;
 const MAX_IN_FLIGHT = 4;
-/** Of what waits for a validator that takes nothing; the others tell it. What nobody waits for may take half. */
+/** Of what waits for a validator that takes nothing; the others tell it. What nobody waits for may take half, and large ones three quarters. */
 const MAX_WAITING_CHARACTERS = 16 * 1024 * 1024;
+const LARGE_CHARACTERS = 16 * 1024;
 
 export class TransactionSender {
   #waiting: Waiting[] = [];
@@ -41,7 +42,7 @@ export class TransactionSender {
 
   /** What the validator said; its signature is not checked here. Rejects with TransportError or ShapeError. */
   send(id: string, raw: string): Promise<SubmissionOutcome> {
-    if (this.#characters > MAX_WAITING_CHARACTERS) return Promise.reject(new TransportError('TimedOut', 'it has not taken what it was sent before'));
+    if (this.#characters > MAX_WAITING_CHARACTERS * (raw.length > LARGE_CHARACTERS ? 0.75 : 1)) return Promise.reject(new TransportError('TimedOut', 'it has not taken what it was sent before'));
     this.#characters += raw.length;
     return new Promise((resolve, reject) => {
       this.#waiting.push({ id, raw, resolve, reject });

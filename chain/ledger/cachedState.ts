@@ -1,12 +1,13 @@
 // Remembers what was read of the state at the head, parsed, from one block to the next: most operations ask for the same few records.
 import { LRUCache } from 'lru-cache';
+import { weightOfJson } from '../../api/weightOfJson.js';
 import { stateKeys } from '../types.js';
 import { merged, nameOf, narrowed, type Listing, type Scope } from './listing.js';
 import type { StateReader } from './state.js';
 
 /** Then all is forgotten. */
 const MAX_RECORDS = 4_096;
-const MAX_CHARACTERS = 16 * 2 ** 20;
+const MAX_CHARACTERS = 8 * 2 ** 20;
 /** Longer listings are not kept: they would hold most of the state in memory. */
 const MAX_LISTED = 4_096;
 /** But for what placement asks for: in a large cluster each block would read tens of thousands of records again. */
@@ -16,13 +17,14 @@ const MAX_LISTINGS = 256;
 
 interface Known {
   text: string | undefined;
+  weight: number;
   /** What the text says; absent until it is asked for. It is parsed from the text even where the value that was written is at hand, so that a program that has just started sees the same. */
   value?: unknown;
 }
 
 export class CachedState implements StateReader {
   readonly #known = new Map<string, Known>();
-  /** Of the texts in #known. */
+  /** Weights of the texts in #known. */
   #characters = 0;
   readonly #listings = new LRUCache<string, Listing>({ max: MAX_LISTINGS });
   /** By prefix, from when they were first asked for. */
@@ -80,12 +82,12 @@ export class CachedState implements StateReader {
   }
 
   #remember(key: string, text: string | undefined): Known {
-    this.#characters += (text?.length ?? 0) - (this.#known.get(key)?.text?.length ?? 0);
+    const known: Known = { text, weight: weightOfJson(text ?? '') };
+    this.#characters += known.weight - (this.#known.get(key)?.weight ?? 0);
     if (this.#known.size >= MAX_RECORDS || this.#characters > MAX_CHARACTERS) {
       this.#known.clear();
-      this.#characters = text?.length ?? 0;
+      this.#characters = known.weight;
     }
-    const known: Known = { text };
     this.#known.set(key, known);
     return known;
   }

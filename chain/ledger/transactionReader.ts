@@ -1,5 +1,6 @@
 // Parses and verifies raw transactions once: between mempool, proposal and block each is seen several times.
 import { LRUCache } from 'lru-cache';
+import { weightOfJson } from '../../api/weightOfJson.js';
 import { verifyEd25519, verifyEd25519Async } from '../../crypto/ed25519.js';
 import { fromHex, toHex } from '../../crypto/encoding.js';
 import { transactionMessage } from '../signedMessages.js';
@@ -20,16 +21,6 @@ const ENTRY_OVERHEAD = 512;
 /** Signatures over batches; each stands for many transactions. */
 const KEPT_BATCHES = 4_096;
 
-/** Parsed, an object takes up to 350 bytes, and its text can have 7 characters. Each counts as so many at least. */
-const LEAST_PER_OBJECT = 32;
-
-/** In characters. */
-function weightOf(raw: string): number {
-  let objects = 0;
-  for (const opening of '{[') for (let at = raw.indexOf(opening); at >= 0; at = raw.indexOf(opening, at + 1)) objects++;
-  return Math.max(raw.length, objects * LEAST_PER_OBJECT);
-}
-
 /** A memory of pure results: dropping it changes no answer. Read transactions are shared, so they must not be changed. */
 export class TransactionReader {
   readonly #known: LRUCache<string, ReadTransaction | LedgerError>;
@@ -38,7 +29,7 @@ export class TransactionReader {
 
   /** `maxCharacters` = how many characters of raw transactions are kept with their results. */
   constructor(maxCharacters = DEFAULT_CACHE_CHARACTERS) {
-    this.#known = new LRUCache({ maxSize: maxCharacters, sizeCalculation: (_result, raw) => weightOf(raw) + ENTRY_OVERHEAD });
+    this.#known = new LRUCache({ maxSize: maxCharacters, sizeCalculation: (_result, raw) => weightOfJson(raw) + ENTRY_OVERHEAD });
   }
 
   /** The transaction if its shape and signature are good. */

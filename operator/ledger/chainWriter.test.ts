@@ -16,3 +16,11 @@ it('asks for the same once while the chain stands still, and anew when it went o
   await beat('a');
   expect(submit).toHaveBeenCalledTimes(3);
 });
+
+it('sends only reports of what was done once it leads no more', async () => {
+  const submit = vi.fn((_type: string) => Promise.resolve({ finalised: () => Promise.resolve({ code: 'Reported' }) }));
+  const writer = new ChainWriter({ submit, head: () => ({ height: 1 }) } as unknown as ChainClient, createMetrics(), () => false);
+  await expect(writer.send('node.lost', { name: 'a', reason: '' })).rejects.toMatchObject({ code: 'Stopped' });
+  await writer.send('reconcile.report', {} as never);
+  expect(submit.mock.calls.map(([type]) => type)).toEqual(['reconcile.report']);
+});

@@ -16,10 +16,13 @@ export class ChainWriter {
   constructor(
     private readonly client: ChainClient,
     private readonly metrics: OperatorMetrics,
+    /** While it says no, only what was done is told: who leads no more would decide by what is past. */
+    private readonly mayWrite: () => boolean = () => true,
   ) {}
 
-  /** Rejects with ChainError: Unreachable, Refused, Timeout or Expired. After those the transaction may still be executed: read the ledger again. */
+  /** Rejects with ChainError: Unreachable, Refused, Timeout, Expired or Stopped. After those the transaction may still be executed: read the ledger again. */
   async send<T extends TransactionType>(type: T, payload: Payloads[T], options?: SubmitOptions): Promise<FinalisedResult> {
+    if (type !== 'reconcile.report' && !this.mayWrite()) throw new ChainError('Stopped', `${type} is not sent: this operator has no lease any more`);
     const stopTimer = this.metrics.finalitySeconds.startTimer({ type });
     try {
       const result = await this.#ask(type, payload, options);

@@ -40,6 +40,12 @@ describe('LostNodes', () => {
     nodes.block(block(1_000, 'a'));
     expect([66_000, 68_000, 78_000, 80_000].map(declaredAt)).toEqual([[], [], [], ['a']]);
   });
+  it('but not again and again', () => {
+    const nodes = new LostNodes(2_000);
+    const declaredAt = (time: number) => (nodes.block(block(time)), nodes.toBeDeclared(() => false));
+    nodes.block(block(1_000, 'a'));
+    expect([20_000, 40_000, 60_000, 80_000].map(declaredAt)).toEqual([[], [], [], ['a']]);
+  });
   it('takes the beats of another account for none of an agent that is away', () => {
     const nodes = new LostNodes();
     nodes.begin([{ name: 'a', operator: 'agent' }] as NodeRecord[], [{ name: 'a', time: 1_000 }], 1);

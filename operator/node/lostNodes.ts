@@ -7,6 +7,8 @@ import { isLeftOut } from '../ledger/isLeftOut.js';
 const MARGIN_MS = 1_000;
 /** An agent beats every 6 s for all of its nodes, in one transaction or a few. */
 const ROUND_MS = 8_000;
+/** In a row. Faulty proposers can make one up with their timestamps at each of their turns. */
+const MOST_PAUSES = 3;
 
 interface Beat {
   /** Block time, ms. */
@@ -23,8 +25,8 @@ export class LostNodes {
   readonly #beating = new Map<string, { since: number; last: number }>();
   /** Height of what the ledger said at the beginning. */
   #begunAt = 0;
-  /** Times of the last block, and of the first since the chain last stood still, or since this looks. */
-  #running = { since: 0, last: 0 };
+  /** Times of the last block, and of the first since the chain last stood still, or since this looks; and how often it has in a row. */
+  #running = { since: 0, last: 0, pauses: 0 };
 
   constructor(private readonly blockTimeMs = 0) {}
 
@@ -41,7 +43,7 @@ export class LostNodes {
 
   /** To be called with every block, before its receipts. */
   block({ header: { height, timestamp }, transactions, statements }: FinalisedBlock): void {
-    this.#running = { since: timestamp - this.#running.last > this.blockTimeMs + NODE_SILENT_MS ? timestamp : this.#running.since, last: timestamp };
+    this.#runsAt(timestamp);
     for (const [index, raw] of transactions.entries()) {
       if (!raw.includes('"type":"node.beat"')) continue;
       const { body } = JSON.parse(raw) as SignedTransaction;
@@ -54,6 +56,17 @@ export class LostNodes {
       for (const name of (body as SignedTransaction<'node.beat'>['body']).payload.nodes)
         this.#beats.set(name, { time: Math.max(timestamp, this.#beats.get(name)?.time ?? 0), account: body.sender });
     }
+  }
+
+  #runsAt(time: number): void {
+    const { since, last } = this.#running;
+    const pauses = this.#hasRun ? 0 : this.#running.pauses;
+    const isPause = time - last > this.blockTimeMs + NODE_SILENT_MS && pauses < MOST_PAUSES;
+    this.#running = isPause ? { since: time, last: time, pauses: pauses + 1 } : { since, last: time, pauses };
+  }
+
+  get #hasRun(): boolean {
+    return this.#running.last - this.#running.since > NODE_SILENT_MS + MARGIN_MS;
   }
 
   /** Names of nodes that were lost or came back by it. */
@@ -76,8 +89,7 @@ export class LostNodes {
 
   /** Those that are silent as of the last block. While the chain stood still nobody could be heard, and all machines may have been paused: each has its time again. */
   toBeDeclared(isReady: (node: string) => boolean): string[] {
-    const { since, last } = this.#running;
-    return last - since > NODE_SILENT_MS + MARGIN_MS ? this.silent(last, isReady) : [];
+    return this.#hasRun ? this.silent(this.#running.last, isReady) : [];
   }
 
   /** Nodes that have beaten and do so no more, lost or not. */

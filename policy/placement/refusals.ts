@@ -22,7 +22,7 @@ interface Remembered {
 }
 
 /** For all sets together, since old ones are kept alive: in characters of likenesses, of which a tenant can make one as long as 250,000. */
-const REMEMBERED = { most: 4 * 2 ** 20, leastOfOne: 2 ** 14 };
+const REMEMBERED = { most: 4 * 2 ** 20, leastOfOne: 2 ** 14, ofViolation: 128 };
 let memory = { characters: 0, answers: new WeakMap<PolicySet, Map<string, Remembered>>() };
 
 /** Everything of the facts but the pod's own name, uid and spec hash, which no rule, exception or agreement asks for; block time is the same for all pods of a block. */
@@ -108,6 +108,10 @@ export function concessionsOn(set: PolicySet, facts: AdmissionFacts, node: Ledge
   if (!mayHaveAny) return NO_CONCESSIONS;
   if (asksForNode(set, facts)) return concessions(set, facts, node);
   const known = rememberedOf(set, facts).concessions;
-  if (!known.has(node.region)) known.set(node.region, concessions(set, facts, node));
+  if (!known.has(node.region)) {
+    const found = concessions(set, facts, node);
+    memory.characters += found.audited.length * REMEMBERED.ofViolation;
+    known.set(node.region, found);
+  }
   return known.get(node.region)!;
 }

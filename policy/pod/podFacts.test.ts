@@ -136,12 +136,14 @@ it.each<[string, object]>([
 
 const many = (count: number) => Array.from({ length: count }, (_, i) => ({ name: `c${i}`, image: 'i' }));
 const labelled = (count: number, length = 0) => ({ labels: Object.fromEntries(many(count).map(({ name }) => [name, 'v'.repeat(length)])) });
+const numbered = (count: number) => ({ labels: Object.fromEntries(many(count).map((_, index) => [index, ''])) });
 it.each<[says: string, beyond: PodLike, within: PodLike]>([
   ['it has 65 containers', { spec: { containers: many(33), initContainers: many(32) } }, { spec: { containers: many(64) } }],
   ['spec.securityContext has 300030 characters', { spec: { securityContext: { seLinuxOptions: { type: 'x'.repeat(300_000) } } } }, { spec: { securityContext: { seLinuxOptions: { type: 'x' } } } }],
   ['spec.tolerations has 129 entries', { spec: { tolerations: many(129).map(({ name }) => ({ key: name })) } }, { spec: { tolerations: many(128).map(({ name }) => ({ key: name })) } }],
   ['pod.labels has 257 entries', { metadata: labelled(257) }, { metadata: labelled(256) }],
   ['at most 8192 are kept', { metadata: labelled(128, 63) }, { metadata: labelled(100, 63) }],
+  ['17 keys that are mere numbers', { metadata: numbered(17) }, { metadata: numbered(16) }],
   ['pod.labels has a text of 318 characters', { metadata: { labels: { ['k'.repeat(318)]: '' } } }, { metadata: { labels: { ['k'.repeat(317)]: 'v'.repeat(63) } } }],
   ['pod.containers.name has a text of 254 characters', { spec: { containers: [{ name: 'n'.repeat(254) }] } }, { spec: { containers: [{ name: 'n'.repeat(253) }] } }],
 ])('no policy is evaluated on a pod of which it says: %s', (says, beyond, within) => {

@@ -1,4 +1,5 @@
 // The facts about a pod, or why they cannot be told: a refusal rather than a fault.
+import { numberedMembers } from '../../api/weightOfJson.js';
 import { BOUNDS, type Bound } from '../expressionVariables.js';
 import type { PodFacts, Violation } from '../types.js';
 import { guard } from '../violation.js';
@@ -12,6 +13,7 @@ const MOST_TOLERATIONS = 128;
 /** Characters. Every container inherits it. */
 const LONGEST_SECURITY = 32 * 1024;
 const MOST_KEPT = 8 * 1024;
+const MOST_NUMBERED = 16;
 
 /** What would take long to read, or to judge. */
 function excess({ spec = {} }: PodLike): Violation | undefined {
@@ -40,7 +42,9 @@ function beyond(value: unknown, bound: Bound | undefined, path: string): string 
 
 /** Every validator has them in memory while the pod is placed. */
 function tooMuchToKeep({ labels, constraints }: PodFacts): string | undefined {
-  const { length } = JSON.stringify([labels, constraints?.awayFromPods]);
+  const text = JSON.stringify([labels, constraints?.awayFromPods]);
+  const [length, numbered] = [text.length, numberedMembers(text)];
+  if (numbered > MOST_NUMBERED) return `its labels and required anti-affinity have ${numbered} keys that are mere numbers; at most ${MOST_NUMBERED} are kept`;
   return length > MOST_KEPT ? `its labels and required anti-affinity have ${length} characters; at most ${MOST_KEPT} are kept` : undefined;
 }
 

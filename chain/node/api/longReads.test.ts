@@ -12,6 +12,11 @@ function* working(steps: number, log: string[] = [], name = ''): Generator<undef
   return name;
 }
 
+function* large(): Steps<string> {
+  for (const _ of working(8)) yield 12 * 2 ** 20;
+  return 'whole';
+}
+
 it('leaves the thread to others again and again', async () => {
   let [turns, done] = [0, false];
   const answer = new LongReads().gather(working(30, [], 'all')).finally(() => (done = true));
@@ -50,10 +55,6 @@ it('has a place for another address while one has them all', async () => {
 });
 
 it('finishes as many large answers as fit the memory, the oldest of each address first', async () => {
-  function* large(): Steps<string> {
-    for (const _ of working(8)) yield 12 * 2 ** 20;
-    return 'whole';
-  }
   const reads = new LongReads();
   const answers = await Promise.allSettled([...'aaaaaaab'].map((remoteAddress) => reads.gather(large(), { remoteAddress })));
   expect(answers.flatMap(({ status }, at) => (status === 'fulfilled' ? at : []))).toEqual([0, 1, 2, 7]);
@@ -65,4 +66,11 @@ it('gathers no more for who has gone', async () => {
   asker.destroyed = true;
   await expect(answer).rejects.toMatchObject({ code: 'Busy' });
   expect(log.length).toBeLessThan(3);
+});
+
+it('lets none lose what it has gathered to those of other addresses that came later', async () => {
+  const reads = new LongReads();
+  const first = reads.gather(large(), { remoteAddress: 'first' });
+  await Promise.allSettled(Array.from({ length: 15 }, (_, index) => reads.gather(working(4), { remoteAddress: String(index) })));
+  expect(await first).toBe('whole');
 });

@@ -41,10 +41,10 @@ export class LongReads {
     }
   }
 
-  /** The address that has most loses its newest. */
+  /** The address that has most readers loses its newest; not by bytes, or whoever is nearly done would lose to each newcomer. */
   #makeRoom(): void {
     for (let all = [...this.#readers]; bytesOf(all) > BYTES.most; all = [...this.#readers]) {
-      const shares = all.map((one) => bytesOf(all.filter(({ asker }) => asker.remoteAddress === one.asker.remoteAddress)));
+      const shares = all.map((one) => all.filter(({ asker }) => asker.remoteAddress === one.asker.remoteAddress).length);
       this.#readers.delete(all[shares.lastIndexOf(Math.max(...shares))]!);
     }
   }
