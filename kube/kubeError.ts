@@ -57,3 +57,6 @@ const OF_ITSELF = /^\S+ \S+: (etcdserver: |rpc error: |context deadline exceeded
 export const isOfObject = (error: unknown): error is KubeError =>
   error instanceof KubeError && (isTooLarge(error) || ((isDeclinedForGood(error) || error.status === 500) && !OF_ITSELF.test(error.message)));
 export const isKubeError = (error: unknown, ...codes: string[]): error is KubeError => error instanceof KubeError && codes.includes(error.code);
+
+/** Undefined where the API server itself says that there is none: a gateway before it has a 404 too. */
+export const ifThere = <T>(asked: Promise<T>): Promise<T | undefined> => asked.catch((error: unknown) => (isKubeError(error, 'NotFound') ? undefined : Promise.reject(error)));

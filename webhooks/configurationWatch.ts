@@ -5,13 +5,14 @@ import { hasReceipt } from '../chain/client/hasReceipt.js';
 import { untilReached } from '../chain/client/untilReached.js';
 import { Informer, type InformerMetrics } from '../kube/informer.js';
 import type { KubeApi } from '../kube/kubeApi.js';
+import { ifThere } from '../kube/kubeError.js';
 import { RESOURCES } from '../kube/kubeObject.js';
 import { evaluate } from '../policy/evaluate.js';
 import type { AdmissionFacts } from '../policy/types.js';
 import { guard } from '../policy/violation.js';
 import type { CheckContext } from './checks/check.js';
 import type { Logger } from './logger.js';
-import { CONFIGURATION, FIELD_MANAGER, ifThere, locationOf } from './ownObjects.js';
+import { CONFIGURATION, FIELD_MANAGER, locationOf } from './ownObjects.js';
 import { tamperedHooks, type Hooked } from './tamperedHooks.js';
 
 /** Between two repairs of one: in an upgrade, programs of two versions each put right what the other wrote, until the old ones are gone. */

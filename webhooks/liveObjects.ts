@@ -1,11 +1,10 @@
 // Objects that a request does not carry: those that it only names, and the LimitRanges of its namespace.
 import type { KubeApi } from '../kube/kubeApi.js';
-import { isTooLong } from '../kube/kubeError.js';
+import { ifThere, isTooLong } from '../kube/kubeError.js';
 import { RESOURCES, within, type KubeList } from '../kube/kubeObject.js';
 import type { LimitRangeLike } from '../policy/pod/limitRanges.js';
 import type { KubeObject } from './admission/review.js';
 import type { CheckContext } from './checks/check.js';
-import { ifThere } from './ownObjects.js';
 
 /** Of all in a namespace, as JSON. Beyond, a template is judged without them; its pods never are. */
 const LIMIT_RANGE_BYTES = 256 * 1024;

@@ -1,6 +1,6 @@
 // What the webhooks keep in the API server goes by one name and one manager; and how a request says that it met what was to be expected.
 import type { KubeApi } from '../kube/kubeApi.js';
-import { isKubeError, isStatus } from '../kube/kubeError.js';
+import { isStatus } from '../kube/kubeError.js';
 import { RESOURCES, type KubeObject } from '../kube/kubeObject.js';
 import { serverSideApply } from '../kube/serverSideApply.js';
 
@@ -21,9 +21,6 @@ export const locationOf = ({ kind, metadata: { name } }: OwnObject): string => R
 /** Server-side apply: what others wrote into our fields is taken back. Returns the object as it is then. */
 export const apply = <T extends OwnObject>(api: KubeApi, own: T): Promise<T> =>
   serverSideApply<T>(api, RESOURCES[own.kind], own, FIELD_MANAGER);
-
-/** Undefined where the API server itself says that there is none: a gateway before it has a 404 too. */
-export const ifThere = <T>(asked: Promise<T>): Promise<T | undefined> => asked.catch((error: unknown) => (isKubeError(error, 'NotFound') ? undefined : Promise.reject(error)));
 
 /** Undefined where the API server answers with this status. */
 export async function orNothing<T>(status: number, asked: Promise<T>): Promise<T | undefined> {

@@ -2,11 +2,12 @@
 import { CONTROL_PLANE_NAMESPACES, GROUP, NAME_LABEL, PERSONAL_NAMESPACE } from '../api/labels.js';
 import { having } from '../api/only.js';
 import type { KubeApi } from '../kube/kubeApi.js';
+import { ifThere } from '../kube/kubeError.js';
 import { RESOURCES } from '../kube/kubeObject.js';
 import { serverSideApply } from '../kube/serverSideApply.js';
 import { REACHING_PATH } from './checks/hostVolume.js';
 import { LACKS_IDENTITY } from './identityPolicy.js';
-import { apply, CONFIGURATION, FIELD_MANAGER, ifThere, OPERATOR_USER, orNothing, locationOf } from './ownObjects.js';
+import { apply, CONFIGURATION, FIELD_MANAGER, OPERATOR_USER, orNothing, locationOf } from './ownObjects.js';
 import { registry, type Registration } from './registry.js';
 import { PATHS } from './server.js';
 import { mended, tamperedHooks, type Hooked } from './tamperedHooks.js';

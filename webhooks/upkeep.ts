@@ -110,7 +110,7 @@ export class Upkeep {
 
   /** False when something failed. Files that cannot be used keep nothing from being put right. */
   async #look(): Promise<boolean> {
-    const done = [await this.#tried(() => this.#renewals.through(() => this.#renewCertificate())), await this.#tried(() => this.#tellUnseen().then(() => this.#register()))];
+    const done = [await this.#tried(() => this.#renewals.through(() => this.#renewCertificate())), await this.#tried(() => this.#tellAndRegister())];
     if (done.includes(false)) return false;
     this.#failures = 0;
     return true;
@@ -132,14 +132,15 @@ export class Upkeep {
     }
   }
 
-  /** Where no EncCluster is in force at the start, as at an installation, there was nothing to get past. */
-  async #tellUnseen(): Promise<void> {
+  /** Tells first of tampering that the write would hide. Where no EncCluster is in force at the start, as at an installation, there was nothing to get past. */
+  async #tellAndRegister(): Promise<void> {
     const { api, context } = this.parts;
     const isFoundAtStart = !this.#hasLookedBack;
     // What this process has begun to write, and not finished, is nobody's tampering.
     const looks = isFoundAtStart ? context.client.policySet().clusters.length > 0 : this.#isKeptUp;
     for (const tampering of looks ? await tamperingsFound(api, this.#watched) : []) if (!this.#told.has(tampering.kind)) void this.#tell({ ...tampering, isFoundAtStart });
     this.#hasLookedBack = true;
+    await this.#register();
   }
 
   /** Without a restart; and by another authority only when API servers have had the time to learn of it. */
@@ -148,8 +149,7 @@ export class Upkeep {
     const [before, next] = [this.serving, await certificateFor(config)];
     if (next.authority !== before.authority && this.#isKeptUp && addressIn(config) !== undefined) {
       this.#coming = next.authority;
-      await this.#tellUnseen();
-      await this.#register();
+      await this.#tellAndRegister();
       await sleep(SPREAD_MS);
     }
     if (next.certificate !== before.certificate) {

@@ -5,7 +5,7 @@ import { evidenceFault } from '../../chain/client/tpmEvidence.js';
 import type { PassResult, Reconciler } from '../runtime/controller.js';
 import type { EventRecorder } from '../runtime/eventRecorder.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
-import { isKubeError } from '../../kube/kubeError.js';
+import { ifThere } from '../../kube/kubeError.js';
 import { RESOURCES, type ConfigMap, type Node } from '../../kube/kubeObject.js';
 import { serverSideApply } from '../../kube/serverSideApply.js';
 import type { NodePlace } from './config.js';
@@ -63,14 +63,9 @@ export class OfferReconciler implements Reconciler {
     return { againMs };
   }
 
-  async #present(name: string): Promise<ConfigMap | undefined> {
+  #present(name: string): Promise<ConfigMap | undefined> {
     const { api, namespace } = this.sources;
-    try {
-      return await api.get<ConfigMap>(RESOURCES.ConfigMap.path(name, namespace));
-    } catch (error) {
-      if (isKubeError(error, 'NotFound')) return undefined;
-      throw error;
-    }
+    return ifThere(api.get<ConfigMap>(RESOURCES.ConfigMap.path(name, namespace)));
   }
 
   async showFailure(name: string, { code, message }: { code: string; message: string }): Promise<void> {

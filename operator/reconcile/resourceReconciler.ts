@@ -142,7 +142,7 @@ export class ResourceReconciler<R extends Resource, Seen> implements Reconciler 
       steps,
       async ({ actions }) => {
         const memory = this.#memoryOf(object);
-        if (!memory.isReleased || actions.length > 0) await this.#report(object, 'applied', 'released', { actions, page });
+        if (!memory.isReleased) await this.#report(object, 'applied', 'released', { actions, page });
         memory.isReleased = true;
       },
     );

@@ -3,7 +3,7 @@
 import { describeError } from '../../kube/describeError.js';
 import type { HolderState, HolderWatch } from './holderWatch.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
-import { isKubeError, KubeError } from '../../kube/kubeError.js';
+import { ifThere, isKubeError, KubeError } from '../../kube/kubeError.js';
 import { RESOURCES, type KubeObject } from '../../kube/kubeObject.js';
 import type { Logger } from './logger.js';
 
@@ -251,12 +251,7 @@ export class LeaderElection {
   }
 
   async #observe(): Promise<void> {
-    let lease: Lease | undefined;
-    try {
-      lease = await this.api.get<Lease>(this.#path);
-    } catch (error) {
-      if (!isKubeError(error, 'NotFound')) throw error;
-    }
+    const lease = await ifThere(this.api.get<Lease>(this.#path));
     if (lease?.metadata.resourceVersion !== this.#observed.lease?.metadata.resourceVersion || !lease)
       this.#observed = { lease, changedAt: this.now() };
   }

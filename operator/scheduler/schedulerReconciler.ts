@@ -15,7 +15,7 @@ import { isLeftOut } from '../ledger/isLeftOut.js';
 import { LedgerVersion } from '../ledger/ledgerVersion.js';
 import type { PassResult, Reconciler } from '../runtime/controller.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
-import { isKubeError } from '../../kube/kubeError.js';
+import { ifThere } from '../../kube/kubeError.js';
 import { RESOURCES, type Pod } from '../../kube/kubeObject.js';
 import { whyLeftOut } from '../../kube/largeObjects.js';
 import { isOutline, specHashOf } from '../podCopy.js';
@@ -359,13 +359,8 @@ export class SchedulerReconciler implements Reconciler {
 
   /** As the API server has it; undefined when it is gone. */
   async #present({ metadata: { name, namespace, uid } }: Pod): Promise<Pod | undefined> {
-    try {
-      const now = await this.sources.api.get<Pod>(RESOURCES.Pod.path(name, namespace));
-      return now.metadata.uid === uid ? now : undefined;
-    } catch (error) {
-      if (isKubeError(error, 'NotFound')) return undefined;
-      throw error;
-    }
+    const now = await ifThere(this.sources.api.get<Pod>(RESOURCES.Pod.path(name, namespace)));
+    return now?.metadata.uid === uid ? now : undefined;
   }
 
   async #bind(pod: Pod, memory: Memory): Promise<PassResult> {
