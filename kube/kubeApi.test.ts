@@ -199,6 +199,15 @@ it('sends no write that it may not, and still reads', async () => {
   expect(asked).toEqual(['GET']);
 });
 
+it('opens no connection for a write that it may not make', async () => {
+  const connected = vi.fn();
+  const { api, close, server } = await serverWith((_request, response) => void response.end('1'), { mayWrite: () => false });
+  onTestFinished(close);
+  server.on('connection', connected);
+  await expect(api.delete('/pods/a')).rejects.toThrow('was closed here');
+  expect(connected).not.toHaveBeenCalled();
+});
+
 it('asks whether it may when its handshake is over', async () => {
   let isConnected = false;
   const asked = vi.fn<RequestListener>((_request, response) => void response.end('1'));

@@ -179,7 +179,8 @@ export class HttpsKubeApi implements KubeApi {
     const { headers, ...credentials } = await this.#options();
     const { hostname, port } = this.#server;
     const { timeoutMs = TIMEOUT_MS, mayWrite } = this.options;
-    if (this.#closed) throw closed();
+    // Asked now too: to refuse at the last moment costs a connection.
+    if (this.#closed || (method !== 'GET' && mayWrite?.() === false)) throw closed();
     return new Promise((resolve, reject) => {
       const request = https.request(
         {

@@ -46,6 +46,17 @@ describe('LostNodes', () => {
     nodes.block(block(1_000, 'a'));
     expect([20_000, 40_000, 60_000, 80_000].map(declaredAt)).toEqual([[], [], [], ['a']]);
   });
+  it('and as often as it stands still to one that was heard in between', () => {
+    const nodes = new LostNodes(2_000);
+    const declaredAt = (time: number) => {
+      nodes.block(block(time));
+      const declared = nodes.toBeDeclared(() => false);
+      nodes.block(block(time + 2_000, 'a'));
+      return declared;
+    };
+    nodes.block(block(1_000, 'a'));
+    expect([20_000, 40_000, 60_000, 80_000, 100_000].flatMap(declaredAt)).toEqual([]);
+  });
   it('takes the beats of another account for none of an agent that is away', () => {
     const nodes = new LostNodes();
     nodes.begin([{ name: 'a', operator: 'agent' }] as NodeRecord[], [{ name: 'a', time: 1_000 }], 1);

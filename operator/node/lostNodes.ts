@@ -7,7 +7,7 @@ import { isLeftOut } from '../ledger/isLeftOut.js';
 const MARGIN_MS = 1_000;
 /** An agent beats every 6 s for all of its nodes, in one transaction or a few. */
 const ROUND_MS = 8_000;
-/** In a row. Faulty proposers can make one up with their timestamps at each of their turns. */
+/** That excuse one silence. Faulty proposers can make one up with their timestamps at each of their turns. */
 const MOST_PAUSES = 3;
 
 interface Beat {
@@ -25,8 +25,10 @@ export class LostNodes {
   readonly #beating = new Map<string, { since: number; last: number }>();
   /** Height of what the ledger said at the beginning. */
   #begunAt = 0;
-  /** Times of the last block, and of the first since the chain last stood still, or since this looks; and how often it has in a row. */
-  #running = { since: 0, last: 0, pauses: 0 };
+  /** Time of the last block. */
+  #last = 0;
+  /** Times of the first blocks after the chain stood still, or since this looks; the newest first. */
+  #resumed: number[] = [];
 
   constructor(private readonly blockTimeMs = 0) {}
 
@@ -59,14 +61,8 @@ export class LostNodes {
   }
 
   #runsAt(time: number): void {
-    const { since, last } = this.#running;
-    const pauses = this.#hasRun ? 0 : this.#running.pauses;
-    const isPause = time - last > this.blockTimeMs + NODE_SILENT_MS && pauses < MOST_PAUSES;
-    this.#running = isPause ? { since: time, last: time, pauses: pauses + 1 } : { since, last: time, pauses };
-  }
-
-  get #hasRun(): boolean {
-    return this.#running.last - this.#running.since > NODE_SILENT_MS + MARGIN_MS;
+    if (time - this.#last > this.blockTimeMs + NODE_SILENT_MS) this.#resumed = [time, ...this.#resumed.slice(0, MOST_PAUSES)];
+    this.#last = time;
   }
 
   /** Names of nodes that were lost or came back by it. */
@@ -89,7 +85,8 @@ export class LostNodes {
 
   /** Those that are silent as of the last block. While the chain stood still nobody could be heard, and all machines may have been paused: each has its time again. */
   toBeDeclared(isReady: (node: string) => boolean): string[] {
-    return this.#hasRun ? this.silent(this.#running.last, isReady) : [];
+    const hasRun = this.#last - (this.#resumed[0] ?? 0) > NODE_SILENT_MS + MARGIN_MS;
+    return this.silent(this.#last, isReady).filter((name) => hasRun || this.#beats.get(name)!.time < (this.#resumed[MOST_PAUSES] ?? 0));
   }
 
   /** Nodes that have beaten and do so no more, lost or not. */

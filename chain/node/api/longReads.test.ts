@@ -12,8 +12,11 @@ function* working(steps: number, log: string[] = [], name = ''): Generator<undef
   return name;
 }
 
-function* large(): Steps<string> {
+function* large(log: string[] = [], name = ''): Steps<string> {
+  yield 2 * 2 ** 20;
+  log.push(`+${name}`);
   for (const _ of working(8)) yield 12 * 2 ** 20;
+  log.push(`-${name}`);
   return 'whole';
 }
 
@@ -54,10 +57,30 @@ it('has a place for another address while one has them all', async () => {
   expect(answers.slice(14)).toMatchObject([{ value: 'greedy' }, { reason: { code: 'Busy' } }, { value: 'other' }]);
 });
 
-it('finishes as many large answers as fit the memory, the oldest of each address first', async () => {
-  const reads = new LongReads();
-  const answers = await Promise.allSettled([...'aaaaaaab'].map((remoteAddress) => reads.gather(large(), { remoteAddress })));
-  expect(answers.flatMap(({ status }, at) => (status === 'fulfilled' ? at : []))).toEqual([0, 1, 2, 7]);
+it('finishes all large answers, three at a time, for which addresses take turns', async () => {
+  const [reads, log] = [new LongReads(), [] as string[]];
+  await Promise.all([...'aaaaaaab'].map((remoteAddress) => reads.gather(large(log, remoteAddress), { remoteAddress })));
+  const underWay = log.map((_, at) => log.slice(0, at + 1).reduce((sum, one) => sum + (one.startsWith('+') ? 1 : -1), 0));
+  expect(Math.max(...underWay)).toBe(3);
+  expect(log.filter((one) => one.startsWith('+')).indexOf('+b')).toBe(4);
+});
+
+it('gives a small answer while large ones of many addresses wait', async () => {
+  const [reads, log] = [new LongReads(), [] as string[]];
+  const others = Array.from({ length: 15 }, (_, index) => reads.gather(large(log), { remoteAddress: String(index) }));
+  expect(await reads.gather(working(4, [], 'small'), { remoteAddress: 'operator' })).toBe('small');
+  expect(log.length).toBeLessThan(30);
+  await Promise.all(others);
+});
+
+it('lets go at once of what it has gathered for one that loses its place while it waits', async () => {
+  const [reads, last] = [new LongReads(), large()];
+  const greedy = Promise.allSettled([...Array.from({ length: 15 }, () => large()), last].map((steps) => reads.gather(steps, { remoteAddress: 'greedy' })));
+  await reads.inTurn(() => undefined);
+  const other = reads.gather(working(1), { remoteAddress: 'other' });
+  expect(last.next().done).toBe(true);
+  expect((await greedy).slice(14)).toMatchObject([{ value: 'whole' }, { reason: { code: 'Busy' } }]);
+  await other;
 });
 
 it('gathers no more for who has gone', async () => {

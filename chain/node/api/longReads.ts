@@ -1,11 +1,13 @@
 // Answers that take long to gather, in short slices: consensus shares the thread, and whatever waits for it comes between two slices.
 import type { Socket } from 'node:net';
 import { setImmediate as othersDone } from 'node:timers/promises';
+import { Gate } from '../../../api/gate.js';
 import { ApiError } from './apiError.js';
 
 const SLICE_MS = 5;
-/** Each holds in memory what it has gathered, and counts for a sixteenth at least. */
-const BYTES = { most: 48 * 2 ** 20, leastOfOne: 3 * 2 ** 20 };
+/** Each holds in memory what it has gathered, up to 12 MiB. One that is small no longer waits for a place among the large ones, for which addresses take turns. */
+const MOST = { readers: 16, large: 3 };
+const SMALL_BYTES = 2 ** 20;
 
 /** A step may tell how many bytes have been gathered until then. */
 export type Steps<T> = Generator<number | undefined, T, undefined>;
@@ -14,39 +16,53 @@ export type Asker = Partial<Pick<Socket, 'remoteAddress' | 'destroyed'>>;
 
 interface Reader {
   asker: Asker;
-  bytes: number;
+  steps: Steps<unknown>;
 }
 
-const bytesOf = (readers: readonly Reader[]): number => readers.reduce((sum, { bytes }) => sum + bytes, 0);
+type Step<T> = IteratorResult<number | undefined, T>;
+const hasReached = (step: Step<unknown>, bytes: number): boolean => step.done === true || (step.value ?? 0) > bytes;
+
+function slice<T>(steps: Steps<T>, bytes: number): Step<T> {
+  for (const began = performance.now(); ; ) {
+    const step = steps.next();
+    if (hasReached(step, bytes) || performance.now() - began >= SLICE_MS) return step;
+  }
+}
 
 export class LongReads {
   /** The oldest first. */
   readonly #readers = new Set<Reader>();
+  readonly #large = new Gate(MOST.large);
   #turn: Promise<unknown> = Promise.resolve();
 
   /** What the steps return; readers take turns. Throws ApiError 'Busy', and whatever a step throws. */
   async gather<T>(steps: Steps<T>, asker: Asker = {}): Promise<T> {
-    const reader = { asker, bytes: BYTES.leastOfOne };
-    this.#readers.add(reader);
-    try {
+    const reader = { asker, steps };
+    const upTo = async (bytes: number): Promise<Step<T>> => {
       for (;;) {
-        this.#makeRoom();
-        if (!this.#readers.has(reader) || asker.destroyed) throw new ApiError('Busy', 'many long answers are being gathered, and this address has its share of them; try again in a moment, or another validator');
-        const step = await this.#slice(steps);
-        if (step.done) return step.value;
-        reader.bytes = Math.max(reader.bytes, step.value ?? 0);
+        const step = await this.inTurn(() => (this.#readers.has(reader) && !asker.destroyed ? slice(steps, bytes) : undefined));
+        if (!step) throw new ApiError('Busy', 'many long answers are being gathered, and this address has its share of them; try again in a moment, or another validator');
+        if (hasReached(step, bytes)) return step;
       }
+    };
+    this.#readers.add(reader);
+    if (this.#readers.size > MOST.readers) this.#dropOne();
+    try {
+      const small = await upTo(SMALL_BYTES);
+      return (small.done ? small : await this.#large.through(() => upTo(Infinity), [asker.remoteAddress ?? ''])).value as T;
     } finally {
       this.#readers.delete(reader);
     }
   }
 
   /** The address that has most readers loses its newest; not by bytes, or whoever is nearly done would lose to each newcomer. */
-  #makeRoom(): void {
-    for (let all = [...this.#readers]; bytesOf(all) > BYTES.most; all = [...this.#readers]) {
-      const shares = all.map((one) => all.filter(({ asker }) => asker.remoteAddress === one.asker.remoteAddress).length);
-      this.#readers.delete(all[shares.lastIndexOf(Math.max(...shares))]!);
-    }
+  #dropOne(): void {
+    const all = [...this.#readers];
+    const shares = all.map((one) => all.filter(({ asker }) => asker.remoteAddress === one.asker.remoteAddress).length);
+    const dropped = all[shares.lastIndexOf(Math.max(...shares))]!;
+    this.#readers.delete(dropped);
+    // What it has gathered goes now, also if it waits.
+    dropped.steps.return(undefined);
   }
 
   /** What the step returns, or throws; those of all readers take turns. */
@@ -55,14 +71,5 @@ export class LongReads {
     const next = (): Promise<void> => othersDone();
     this.#turn = taken.then(next, next);
     return taken;
-  }
-
-  #slice<T>(steps: Steps<T>): Promise<IteratorResult<number | undefined, T>> {
-    return this.inTurn(() => {
-      for (const began = performance.now(); ; ) {
-        const step = steps.next();
-        if (step.done || performance.now() - began >= SLICE_MS) return step;
-      }
-    });
   }
 }
