@@ -154,6 +154,13 @@ describe('Informer', () => {
     }
   });
 
+  it('begins no watch when it is stopped while it lists', async () => {
+    const { informer, asked } = makeInformer([{ items: [], version: '10' }], []);
+    void informer.start();
+    await informer.stop();
+    expect(asked.filter(({ list }) => !list)).toEqual([]);
+  });
+
   it('stays with a watch that sends bookmarks, and takes its silence for no fault', async () => {
     vi.useFakeTimers();
     try {

@@ -174,6 +174,7 @@ export class Informer<T extends KubeObject> {
   }
   async stop(): Promise<void> {
     this.#abort.abort();
+    this.#interrupt();
     await this.#running;
     for (const key of this.#large?.keys() ?? []) this.#large?.forget(key);
   }
@@ -335,6 +336,7 @@ export class Informer<T extends KubeObject> {
   }
 
   async #watch(): Promise<void> {
+    this.#abort.signal.throwIfAborted();
     const query = { ...this.#query, resourceVersion: this.#resourceVersion, allowWatchBookmarks: true, timeoutSeconds: this.#unread.length > 0 ? UNREAD_SECONDS : WATCH_SECONDS };
     const quiet = new AbortController();
     const timer = setTimeout(() => quiet.abort(), QUIET_MS);
@@ -351,9 +353,10 @@ export class Informer<T extends KubeObject> {
       this.#counts.watches += 1;
     };
     const interrupted = new AbortController();
+    // Also by stop(). Node.js 20 keeps something of each AbortSignal.any for as long as one of its sources lives.
     this.#interrupt = () => interrupted.abort();
     try {
-      await this.api.watch(this.resource.collection, query, onLine, AbortSignal.any([this.#abort.signal, quiet.signal, interrupted.signal]), onOpen);
+      await this.api.watch(this.resource.collection, query, onLine, AbortSignal.any([quiet.signal, interrupted.signal]), onOpen);
       // So ends every watch at a change that the API server cannot put into JSON, which any tenant can make.
       const isStuck = performance.now() - openedAt < LASTING_MS && this.#resourceVersion === query.resourceVersion;
       if (isStuck && !interrupted.signal.aborted) this.#resourceVersion = '';

@@ -114,6 +114,10 @@ interface Questions {
   group: Pick<Group, 'classification' | 'sourceRegion'>;
   questions: Map<string, Question>;
 }
+interface Applied {
+  content: object;
+  version: string | undefined;
+}
 interface Answers {
   group: Group;
   notices: Notice[];
@@ -161,7 +165,7 @@ async function answered(asked: readonly Questions[], namespace: AdmissionFacts['
 
 const noticesOf = ({ metadata }: NetworkPolicy) => metadata.annotations?.[NOTICES_ANNOTATION];
 
-/** Namespaces go, and nobody tells of their policies one by one. */
+/** Namespaces. */
 const REMEMBERED = 20_000;
 const LONGEST_WAIT_MS = 24 * 60 * 60_000;
 /** By then the watch has told of a label that was written, or none was. */
@@ -169,8 +173,8 @@ const LABELLED_WITHIN_MS = 10_000;
 
 export class NetworkReconciler implements Reconciler {
   readonly name = 'NetworkPolicy';
-  /** As last applied, and its resourceVersion then: what differs from it was changed by somebody else. */
-  readonly #applied = boundedCache<{ content: object; version: string | undefined }>(REMEMBERED);
+  /** By namespace and name: as last applied, and its resourceVersion then. What differs from it was changed by somebody else. */
+  readonly #applied = boundedCache<Map<string, Applied>>(REMEMBERED);
   /** Namespaces in which a pod is about to be labelled, so that their cut stays until then; ms since the epoch. */
   readonly #cutting = new Map<string, number>();
   /** By namespace, the removal of its cut, of which the watch may not have told yet. */
@@ -185,6 +189,8 @@ export class NetworkReconciler implements Reconciler {
     if (!this.sources.namespaceLabels(namespace) && this.#present(namespace).length > 0) return { quiet: 'the namespace is not known' };
     const set = this.sources.client.policySet();
     const wanted = await this.#wanted(namespace, set);
+    // Those that go with their namespace are not removed from here.
+    if (wanted.policies.length + this.#present(namespace).length === 0 && !this.#cutting.has(namespace)) this.#applied.delete(namespace);
     const faults = new Map<string, unknown>();
     const unwanted = this.#present(namespace).filter((policy) => !this.#isCutting(policy) && !wanted.policies.some(({ metadata }) => metadata.name === policy.metadata.name));
     const changes = unwanted.map((policy) => this.#removal(policy));
@@ -331,18 +337,17 @@ export class NetworkReconciler implements Reconciler {
 
   /** Undefined where it is as wanted. */
   #changeTo(policy: NetworkPolicy, live: NetworkPolicy | undefined): Change | undefined {
-    const key = keyOf(policy);
+    const { name, namespace = '' } = policy.metadata;
     const content = contentOf(policy);
     if (live && isDeepStrictEqual(contentOf(live), content)) return undefined;
-    const before = this.#applied.get(key);
+    const before = this.#applied.get(namespace)?.get(name);
     const isMend = before !== undefined && isDeepStrictEqual(before.content, content);
     const has = { metadata: { annotations: { [LIGHTS_ANNOTATION]: content.lights ?? null } }, spec: mergePatch(live?.spec ?? {}, policy.spec) };
     return changeOf(isMend ? 'Mended' : live ? 'Changed' : 'Made', policy, { unlessAt: [before?.version, live?.metadata.resourceVersion].filter((version) => version !== undefined), has }, async () => {
       const { resourceVersion: version } = (await this.#put(policy, live)).metadata;
       // It changed nothing: the watch has yet to tell of what was written last.
-      const isSame = this.#applied.get(key)?.version === version;
-      this.#applied.set(key, { content, version });
-      const { name, namespace = '' } = policy.metadata;
+      const isSame = this.#applied.get(namespace)?.get(name)?.version === version;
+      this.#remember(policy, { content, version });
       if (isMend && !isSame && name === CUT_POLICY) this.#openCuts.mended(namespace);
       return !isSame;
     });
@@ -362,7 +367,11 @@ export class NetworkReconciler implements Reconciler {
   async #keep(policy: NetworkPolicy): Promise<void> {
     const live = this.#live(policy)!;
     const { metadata } = noticesOf(live) === noticesOf(policy) ? live : await this.#made(policy, live);
-    this.#applied.set(keyOf(policy), { content: contentOf(policy), version: metadata.resourceVersion });
+    this.#remember(policy, { content: contentOf(policy), version: metadata.resourceVersion });
+  }
+
+  #remember({ metadata: { name, namespace = '' } }: NetworkPolicy, applied: Applied): void {
+    this.#applied.set(namespace, (this.#applied.get(namespace) ?? new Map<string, Applied>()).set(name, applied));
   }
 
   /** Anew where somebody has filled its annotations or labels until ours do not fit any more. */
@@ -392,7 +401,7 @@ export class NetworkReconciler implements Reconciler {
   }
 
   async #remove(policy: NetworkPolicy): Promise<void> {
-    const { name, namespace, uid, finalizers = [] } = policy.metadata;
+    const { name, namespace = '', uid, finalizers = [] } = policy.metadata;
     const path = RESOURCES.NetworkPolicy.path(name, namespace);
     try {
       // Held by one it would stay, and open for good what is closed: anybody may have made it, with our label.
@@ -401,6 +410,6 @@ export class NetworkReconciler implements Reconciler {
     } catch (error) {
       if (!isKubeError(error, 'NotFound', 'Conflict')) throw error;
     }
-    this.#applied.delete(`${namespace}/${name}`);
+    this.#applied.get(namespace)?.delete(name);
   }
 }

@@ -1,4 +1,5 @@
 // Who serves what, as the chain decided: kept from finalised blocks, each decision read with its proof.
+import { boundedCache } from '../../api/boundedCache.js';
 import type { ChainClient } from '../../chain/client/types.js';
 import { stateKeys, type FinalisedBlock, type LoadBalancingDecision, type NodeRecord } from '../../chain/types.js';
 import type { Statement } from '../../receipts/types.js';
@@ -52,6 +53,8 @@ const AGAIN_MS = 1_000;
 
 export class ServiceTable {
   readonly #services = new Map<string, Resolved>();
+  /** Heights at which services were proved to have no decision any more, against older answers that are still under way. */
+  readonly #goneAt = boundedCache<number>(10_000);
   /** Reads that failed and are to be tried again. */
   readonly #again = new Set<NodeJS.Timeout>();
   #unsubscribe: (() => void) | undefined;
@@ -93,8 +96,9 @@ export class ServiceTable {
 
   async #read(serviceId: string, minHeight: number): Promise<void> {
     try {
-      const { value } = await this.client.getState<LoadBalancingDecision>(stateKeys.balancing(serviceId), { minHeight });
+      const { value, height } = await this.client.getState<LoadBalancingDecision>(stateKeys.balancing(serviceId), { minHeight });
       if (value) await this.#take(resolvedOf(value));
+      else this.#forget(serviceId, height);
     } catch (error) {
       if (this.#stopped) return;
       const { code, message } = describeError(error);
@@ -111,9 +115,18 @@ export class ServiceTable {
   async #take(all: Resolved): Promise<void> {
     const nodes = await nodesOf(this.accounts, all, this.client);
     const resolved = { ...all, targets: all.targets.filter(({ nodeId }) => nodes.has(nodeId)) };
-    const known = this.#services.get(resolved.serviceId);
-    if (known && known.height >= resolved.height) return;
+    if (this.#isKnownAt(resolved.serviceId, resolved.height)) return;
     this.#services.set(resolved.serviceId, resolved);
     this.onChange(resolved);
+  }
+
+  #forget(serviceId: string, height: number): void {
+    if (this.#isKnownAt(serviceId, height)) return;
+    this.#goneAt.set(serviceId, height);
+    if (this.#services.delete(serviceId)) this.onChange({ serviceId, targets: [], height });
+  }
+
+  #isKnownAt(serviceId: string, height: number): boolean {
+    return (this.#services.get(serviceId)?.height ?? this.#goneAt.get(serviceId) ?? -1) >= height;
   }
 }

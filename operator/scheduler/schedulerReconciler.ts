@@ -107,6 +107,8 @@ export class SchedulerReconciler implements Reconciler {
   readonly name = 'Scheduler';
   readonly #bindings = new Gate(BINDINGS_AT_ONCE);
   readonly #memory = boundedCache<Memory>(50_000);
+  /** Wanted only for passes that were queued already. */
+  readonly #ofReleased = boundedCache<Memory>(2_000);
   readonly #takenVolumes = boundedCache<string>(10_000, { ttl: TAKEN_MS });
   /** From where they are looked for before a pod is placed. */
   readonly #volumes: Pick<KubeApi, 'get'>;
@@ -174,7 +176,7 @@ export class SchedulerReconciler implements Reconciler {
   }
 
   #memoryOf(uid: string): Memory {
-    let memory = this.#memory.get(uid);
+    let memory = this.#memory.get(uid) ?? this.#ofReleased.get(uid);
     if (!memory) this.#memory.set(uid, (memory = { firstSeen: performance.now(), receiptId: '', released: false, tooEarly: 0, deferred: 0 }));
     return memory;
   }
@@ -392,6 +394,8 @@ export class SchedulerReconciler implements Reconciler {
       this.sources.waiting.remove(uid);
       memory.released = true;
       delete memory.decision;
+      this.#memory.delete(uid);
+      this.#ofReleased.set(uid, memory);
     } else if (memory.decision) memory.decision = { ...memory.decision, state: to };
     return { receiptId: result.transactionId };
   }

@@ -75,8 +75,16 @@ function remove({ payload: { serviceId, endpointUrl }, body: { sender }, roles, 
   if (!endpoint) return applied('Absent', `endpoint ${endpointUrl} of ${serviceId} is not on the ledger`);
   if (!roles.includes('operator')) nodeOf(state, endpoint.nodeId, sender);
   state.remove(key);
-  const balanced = balance(state, block, serviceId) ? [serviceId] : [];
+  const balanced = [balance(state, block, serviceId), forgetUnserved(state, block, serviceId)].includes(true) ? [serviceId] : [];
   return applied('Removed', `endpoint ${endpointUrl} of ${serviceId} is removed`, { balanced });
+}
+
+/** Whether the decision went with the last endpoint; since version 2. Each operator and resolver that starts reads all decisions. */
+function forgetUnserved(state: Overlay, { height }: BlockContext, serviceId: string): boolean {
+  const key = stateKeys.balancing(serviceId);
+  if (protocolAt(state, height) < 2 || endpointsOf(state, serviceId).length > 0 || state.get(key) === undefined) return false;
+  state.remove(key);
+  return true;
 }
 
 function beat({ payload: { endpoints }, body: { sender }, state, block }: Operation<'endpoint.beat'>): Effect {

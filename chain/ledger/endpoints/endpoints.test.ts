@@ -161,6 +161,26 @@ describe.each([[1, 'eu-1', [url(1)]], [2, 'us-1', []]])('by version %i', (protoc
   });
 });
 
+describe('the last endpoint of a service', () => {
+  const remove = (host: number) => chain.run('node-operator', 'endpoint.remove', { serviceId: SERVICE, endpointUrl: url(host) });
+  it.each([1_000, null])('leaves nothing of it, and says so, if it was last measured as %s', (latency) => {
+    chain = new ReadyChain({}, testGenesis({ protocol: 2 }));
+    put(1, 2);
+    beat([[1, 1_000], [2, 1_000]]);
+    beat([[1, latency], [2, latency]]);
+    remove(1);
+    expect(decision()).toBeDefined();
+    expect(remove(2)).toMatchObject({ code: 'Removed', details: { balanced: [SERVICE] } });
+    expect(['balancing/', 'served/', stateKeys.endpoints(SERVICE)].flatMap((prefix) => [...chain.state.list(prefix)])).toEqual([]);
+  });
+  it('leaves an empty decision under version 1', () => {
+    put(1);
+    beat([[1, 1_000]]);
+    remove(1);
+    expect(decision()?.routingWeights).toEqual({});
+  });
+});
+
 it('a node does not leave while too many services would have to be balanced for that', () => {
   chain = new ReadyChain({}, testGenesis({ protocol: 2 }));
   const sample = endpoint(1);

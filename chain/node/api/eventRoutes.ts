@@ -109,6 +109,7 @@ async function stream({ store, onCommit }: ApiContext, { longReads, held }: { lo
 }
 
 async function drained(response: Response, closed: AbortSignal): Promise<void> {
-  const signal = AbortSignal.any([closed, AbortSignal.timeout(STALLED_MS)]);
-  await once(response, 'drain', { signal }).catch(() => response.destroy());
+  const stalled = setTimeout(() => response.destroy(), STALLED_MS);
+  await once(response, 'drain', { signal: closed }).catch(() => response.destroy());
+  clearTimeout(stalled);
 }
