@@ -28,3 +28,7 @@ it.each([
     await expect(text).rejects.toThrow(said);
   }
 });
+
+it('ends a stream that comes a byte at a time', async () => {
+  await expect(read(Readable.from(Array<Buffer>(2_000).fill(euro.subarray(0, 1))), 2_000)).rejects.toThrow('1033 bytes came in 1033 pieces');
+});

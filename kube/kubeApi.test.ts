@@ -28,6 +28,10 @@ describe('eachLine', () => {
   it('tells whole lines, however they are cut into chunks', async () => {
     expect(await linesOf(['a\nb', 'b', 'b\n\n', 'c\nnot ended'])).toEqual(['a', 'bbb', 'c']);
   });
+  it('ends a line that comes a character at a time, but no text of short ones that does', async () => {
+    await expect(linesOf([...'x'.repeat(2_000)])).rejects.toThrow('pieces');
+    expect(await linesOf([...'ab\n'.repeat(2_000)])).toHaveLength(2_000);
+  });
   it('ends a text that is too long, also one without a line break', async () => {
     expect(await linesOf(['1234\n', '6789\n'], 10)).toEqual(['1234', '6789']);
     await expect(linesOf(['12345', '678901'], 10)).rejects.toMatchObject({ code: 'TooLong' });

@@ -5,6 +5,7 @@ import type { ClientRequest, IncomingMessage, RequestOptions } from 'node:http';
 import https from 'node:https';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { TLSSocket } from 'node:tls';
+import { isTooFine } from '../api/finePieces.js';
 import { Gate } from '../api/gate.js';
 import { parseAnswer } from '../api/parseAnswer.js';
 import { readBody, readBytes } from '../api/readBody.js';
@@ -108,7 +109,7 @@ const readAll = (answer: IncomingMessage, longest = constants.MAX_STRING_LENGTH)
 /** Each line as it comes; what no line break has ended yet is none. Rejects with KubeError 'TooLong' after so many characters. */
 export async function eachLine(chunks: AsyncIterable<string>, onLine: (line: string) => void, longest = Infinity): Promise<void> {
   let rest = '';
-  let length = 0;
+  let [length, pieces] = [0, 0];
   for await (const chunk of chunks) {
     length += chunk.length;
     if (length > longest) throw tooLong('the answer has', longest);
@@ -116,8 +117,10 @@ export async function eachLine(chunks: AsyncIterable<string>, onLine: (line: str
     if (!chunk.includes('\n')) {
       if (rest.length + chunk.length > MOST_HELD) throw tooLong('a line has', MOST_HELD);
       rest += chunk;
+      if (isTooFine((pieces += 1), rest.length)) throw new Error(`${rest.length} characters of a line came in ${pieces} pieces`);
       continue;
     }
+    pieces = 0;
     const lines = (rest + chunk).split('\n');
     rest = lines.pop()!;
     for (const line of lines) if (line) onLine(line);

@@ -35,6 +35,11 @@ describe('SseParser', () => {
     expect(() => new SseParser(10_000).push(`${'a\n'.repeat(1_001)}\n`)).toThrow('more than 1000 lines');
   });
 
+  it('nor one of countless pieces', () => {
+    const parser = new SseParser(10_000);
+    expect(() => [...'x'.repeat(2_000)].map((piece) => parser.push(piece))).toThrow('pieces');
+  });
+
   it('keeps nothing that is longer than allowed', () => {
     const parser = new SseParser(10);
     expect(parser.push('data: 1\n\ndata: 2\n\n')).toHaveLength(2);

@@ -1,4 +1,5 @@
 // Server-sent events out of a stream of text (WHATWG HTML, section 9.2.6), with a bound on what one event may hold.
+import { isTooFine } from '../../api/finePieces.js';
 
 export interface ServerSentEvent {
   event: string;
@@ -29,6 +30,7 @@ export class SseParser {
     if (rest !== '') this.#parts.push(rest);
     this.#length += rest.length;
     if (this.#length > this.maxLength) throw new SseError(`an event is longer than ${this.maxLength} characters`);
+    if (isTooFine(this.#parts.length, this.#length)) throw new SseError(`an event of ${this.#length} characters has more than ${this.#parts.length} pieces`);
     return blocks.flatMap((block) => readEvent(block) ?? []);
   }
 }

@@ -27,7 +27,7 @@ export function executeOperation(state: Overlay, block: BlockContext, { id, tran
   const operation = { id, body, payload: body.payload, roles: account.roles, block };
   const { effect, fault } = settle(state, kind, operation, account);
   // Since version 2: anybody could otherwise name objects that there are not, and every validator remember them for good.
-  const isWitnessed = effect.outcome === 'applied' || effect.outcome === 'allowed' || WITNESSES.some((role) => account.roles.includes(role));
+  const isWitnessed = (effect.outcome === 'applied' && effect.code !== 'Absent') || effect.outcome === 'allowed' || WITNESSES.some((role) => account.roles.includes(role));
   const isAbout = (isWitnessed && !kind.isHeartbeat) || protocolAt(state, block.height) < 2;
   return { result: { transactionId: id, ...effect, ...(isAbout ? { object } : {}) }, ...(fault === undefined ? {} : { fault }) };
 }

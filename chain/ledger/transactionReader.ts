@@ -23,11 +23,12 @@ const KEPT_BATCHES = 4_096;
 
 /** A memory of pure results: dropping it changes no answer. Read transactions are shared, so they must not be changed. */
 export class TransactionReader {
-  readonly #known: LRUCache<string, ReadTransaction | LedgerError>;
+  /** Good ones only: an Error keeps alive whatever its stack knew, such as the whole request. */
+  readonly #known: LRUCache<string, ReadTransaction>;
   /** By signer, signature and signed message. */
   readonly #batches = new LRUCache<string, boolean>({ max: KEPT_BATCHES });
 
-  /** `maxCharacters` = how many characters of raw transactions are kept with their results. */
+  /** `maxCharacters` = how many characters of raw transactions are kept as read. */
   constructor(maxCharacters = DEFAULT_CACHE_CHARACTERS) {
     this.#known = new LRUCache({ maxSize: maxCharacters, sizeCalculation: (_result, raw) => weightOfJson(raw) + ENTRY_OVERHEAD });
   }
@@ -37,7 +38,7 @@ export class TransactionReader {
     return this.#known.get(raw) ?? this.#remember(raw, (read) => this.#verify(read));
   }
 
-  /** The same with the signature checked on the thread pool; `read` then answers from memory. */
+  /** The same with the signature checked on the thread pool; `read` then has a good one in memory. */
   async readAsync(raw: string): Promise<ReadTransaction | LedgerError> {
     const known = this.#known.get(raw);
     if (known) return known;
@@ -49,8 +50,7 @@ export class TransactionReader {
 
   /** RFC 9162 leaf hash, from memory where it was read. */
   leafOf(raw: string): Uint8Array {
-    const known = this.#known.get(raw);
-    return known === undefined || known instanceof LedgerError ? leafHashOfText(raw) : known.leaf;
+    return this.#known.get(raw)?.leaf ?? leafHashOfText(raw);
   }
 
   /** Gives the memory back. */
@@ -83,9 +83,9 @@ export class TransactionReader {
     parsed: ReadTransaction | LedgerError = parse(raw),
   ): ReadTransaction | LedgerError {
     if (parsed instanceof LedgerError) return parsed;
-    const result = verified(parsed) ? parsed : badSignature(parsed);
-    this.#known.set(raw, result);
-    return result;
+    if (!verified(parsed)) return badSignature(parsed);
+    this.#known.set(raw, parsed);
+    return parsed;
   }
 }
 

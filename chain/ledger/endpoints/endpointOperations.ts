@@ -1,6 +1,6 @@
 // Service endpoints: put with their node's signature, kept alive by beats; each beat that changes who gets calls makes a new balancing decision (agreement 2.1, 2.3).
 import { bls } from '../../../crypto/bls.js';
-import { fromHex } from '../../../crypto/encoding.js';
+import { fromHex, utf8 } from '../../../crypto/encoding.js';
 import type { EndpointPayloads, EndpointRecord, LoadBalancingDecision, ServiceEndpoint } from '../../endpointTypes.js';
 import { stateKeys, type NodeRecord, type ObjectReference } from '../../types.js';
 import { watchFailover, watchHealthCheck } from '../court/serviceLevels.js';
@@ -22,6 +22,10 @@ const servedKey = (nodeId: string, serviceId: string): string => `served/${nodeI
 const MAX_ENDPOINTS = 256;
 /** Whose calls are shared anew when a node leaves: as many as by one heartbeat. */
 const MAX_SERVICES = 256;
+/** Of a node that leaves: each is written anew. */
+const MAX_LEAVING = 1_024;
+/** Of one endpoint, as JSON; since version 2. Each heartbeat writes them anew, and each decision reads those of the whole service. */
+const MAX_CAPABILITIES_BYTES = 256;
 /** Whoever has not spoken for an endpoint for so long, as of the block before, has left it: its node may be gone, and its address another's by now. */
 const LEFT_MS = 60_000;
 
@@ -56,6 +60,9 @@ function put({ payload: endpoint, body: { sender }, state, block }: Operation<'e
     mustNotBeRemoved(state, nodeParticipant(nodeId));
     mustBeAnother(state, [node.attested?.keyHash]);
   }
+  const bytes = utf8(JSON.stringify(endpoint.capabilities)).length;
+  if (bytes > MAX_CAPABILITIES_BYTES && protocolAt(state, block.height) >= 2)
+    throw new Refusal('LimitReached', `capabilities: they have ${bytes} bytes as JSON, at most ${MAX_CAPABILITIES_BYTES} are allowed; name fewer or shorter ones`);
   const key = stateKeys.endpoint(serviceId, endpointUrl);
   const existing = state.read<EndpointRecord>(key);
   if (existing) {
@@ -113,7 +120,11 @@ export function endCallsTo(state: Overlay, block: BlockContext, nodeId: string):
   for (const [key] of state.list(servedKey(nodeId, ''))) {
     if (services.push(key.slice(servedKey(nodeId, '').length)) > MAX_SERVICES) throw new Refusal('InUse', `node ${nodeId} serves more than ${MAX_SERVICES} services; remove its endpoints first`);
   }
-  const serving = services.flatMap((serviceId) => endpointsOf(state, serviceId).filter((endpoint) => endpoint.nodeId === nodeId));
+  const serving: EndpointRecord[] = [];
+  for (const serviceId of services) {
+    if (serving.push(...endpointsOf(state, serviceId).filter((endpoint) => endpoint.nodeId === nodeId)) > MAX_LEAVING)
+      throw new Refusal('InUse', `node ${nodeId} has more than ${MAX_LEAVING} endpoints; remove them first`);
+  }
   for (const endpoint of serving) state.write(stateKeys.endpoint(endpoint.serviceId, endpoint.endpointUrl), { ...endpoint, healthStatus: 'Unhealthy' } satisfies EndpointRecord);
   return services.filter((serviceId) => balance(state, block, serviceId));
 }

@@ -43,3 +43,9 @@ it('the history of a node says that it came back, with others or alone', () => {
   expect(chain.run('node-operator', 'node.beat', { nodes: ['eu-1', 'us-1'] })).toMatchObject({ details: { returned: ['us-1'] } });
   expect(scopes.map((scope, at) => countOf(chain, scope) - before[at]!)).toEqual([0, 1]);
 });
+
+it.each([['bank', 0], ['operator', 1]] as const)('an agreement that never was, ended by %s, has a history of %i', (sender, count) => {
+  const chain = chainOf(2);
+  expect(chain.run(sender, 'agreement.terminate', { name: 'made-up', uid: 'u', reason: '' }).code).toBe('Absent');
+  expect(countOf(chain, objectScope('Agreement', '', 'made-up'))).toBe(count);
+});

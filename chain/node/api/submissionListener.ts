@@ -1,6 +1,7 @@
 // POST /v1/transactions as plain clients of this project send it, answered without the framework: its cost for each request is most of what a small submission costs.
 import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http';
 import { parseAnswer } from '../../../api/parseAnswer.js';
+import { readBytes } from '../../../api/readBody.js';
 import { ApiError, errorAnswer } from './apiError.js';
 import type { ApiContext } from './context.js';
 import { MAX_BODY_BYTES, readTransactions } from './transactionRoutes.js';
@@ -14,7 +15,10 @@ export function submissionListener(context: ApiContext, turns: Turns, applicatio
   return (request, response) => {
     const bytes = plainBodyBytes(request);
     if (bytes === undefined) return application(request, response);
-    readBody(request, bytes, (body) => turns.take(response, () => void answer(context, body, response)));
+    readBytes(request, bytes, () => new Error('the body is longer than it says')).then(
+      (body) => turns.take(response, () => void answer(context, body, response)),
+      () => response.destroy(),
+    );
   };
 }
 
@@ -24,13 +28,6 @@ function plainBodyBytes({ method, url, headers }: IncomingMessage): number | und
   if (headers['content-encoding'] !== undefined || headers.expect !== undefined) return undefined;
   const bytes = Number(headers['content-length']);
   return bytes <= MAX_BODY_BYTES ? bytes : undefined;
-}
-
-/** `done` is not called when the client goes away before. */
-function readBody(request: IncomingMessage, bytes: number, done: (body: Buffer) => void): void {
-  const chunks: Buffer[] = [];
-  request.on('data', (chunk: Buffer) => chunks.push(chunk));
-  request.on('end', () => done(chunks.length === 1 ? chunks[0]! : Buffer.concat(chunks, bytes)));
 }
 
 async function answer(context: ApiContext, body: Buffer, response: ServerResponse): Promise<void> {

@@ -4,17 +4,20 @@ import { performance } from 'node:perf_hooks';
 import { TURN_MS } from '../turnMs.js';
 
 export class Turns {
-  readonly #waiting: (() => void)[] = [];
+  /** The oldest first. */
+  readonly #waiting = new Set<() => void>();
   /** When this turn began; undefined between two. */
   #began: number | undefined;
 
   constructor(private readonly now = (): number => performance.now()) {}
 
-  /** At once, or after those before it; not for who is gone by then. */
-  take(response: Pick<ServerResponse, 'destroyed'>, answer: () => void): void {
+  /** At once, or after those before it; not for who is gone by then, of whom nothing is kept. */
+  take(response: Pick<ServerResponse, 'destroyed' | 'once'>, answer: () => void): void {
+    if (response.destroyed) return;
     const take = (): void => void (response.destroyed || answer());
-    if (this.#waiting.length === 0 && (this.#began === undefined || this.now() - this.#began < TURN_MS)) this.#begin(take);
-    else this.#waiting.push(take);
+    if (this.#waiting.size === 0 && (this.#began === undefined || this.now() - this.#began < TURN_MS)) return this.#begin(take);
+    this.#waiting.add(take);
+    response.once('close', () => this.#waiting.delete(take));
   }
 
   #begin(answer: () => void): void {
@@ -25,7 +28,9 @@ export class Turns {
 
   #next(): void {
     this.#began = undefined;
-    const first = this.#waiting.shift();
-    if (first) this.#begin(first);
+    const [first] = this.#waiting;
+    if (!first) return;
+    this.#waiting.delete(first);
+    this.#begin(first);
   }
 }

@@ -1,6 +1,8 @@
 // Cuts a byte stream into records: u16 length, then that many bytes (one Noise message each).
 
 const NOTHING = Buffer.alloc(0);
+/** Each takes hundreds of bytes, also if it has one. */
+const MOST_PIECES = 128;
 
 /** Holds at most one incomplete record and what arrived with it. */
 export class RecordReader {
@@ -9,7 +11,7 @@ export class RecordReader {
 
   /** The records that the chunk completes, in order. */
   push(chunk: Buffer): Buffer[] {
-    this.#pending.push(chunk);
+    if (this.#pending.push(chunk) > MOST_PIECES) this.#joined();
     this.#bytes += chunk.length;
     const records: Buffer[] = [];
     for (let record = this.#next(); record; record = this.#next()) records.push(record);
