@@ -155,6 +155,11 @@ describe('TransactionReader', () => {
     expect(reader.read(changed)).toMatchObject({ code: 'BadSignature' });
   });
 
+  it('keeps no error, whose stack would keep the request', () => {
+    const [reader, [, changed]] = [new TransactionReader(), forged[0]!];
+    expect(reader.read(changed)).not.toBe(reader.read(changed));
+  });
+
   it('counts what a transaction takes when it is parsed, where that is far more than its text', () => {
     const { facts, verdict } = samplePayloads['admission.verdict']();
     const padded = (pad: unknown) => signed('admission.verdict', { payload: { facts, verdict: { ...verdict, pad } } });

@@ -70,6 +70,22 @@ describe('Intake', () => {
     await stop();
   });
 
+  it('limits the rate of an account that somebody opened, not that of a program or a member, nor what other validators pass on', async () => {
+    const { chain, pool, intake, stop } = await start();
+    const [opened, member] = [generateEd25519(), network.keys[0]!.ed25519];
+    const bond = (operator: typeof opened, account = generateEd25519().publicKey) => testTransaction({ ...network, operator }, 'stake.bond', { account, name: 'new', amount: 1 });
+    const funds = ({ publicKey: account }: typeof opened) => [bond(network.operator, account), testTransaction(network, 'account.transfer', { account, amount: 1_000 })];
+    const executed = chain.build([opened, member].flatMap(funds), chain.header.timestamp + 1, 0);
+    await chain.commit(executed, testCertificate(network, 1, executed.digest));
+    const refused = async (key: typeof opened, account?: string) => (await intake.submit(Array.from({ length: 16 }, () => bond(key, account)))).refusals;
+    expect(await refused(opened)).toMatchObject([{ code: 'RateLimited', message: `account ${opened.publicKey} has sent as much as a validator takes of it; try again in 1 min` }]);
+    expect([await refused(opened, member.publicKey), await refused(member), await refused(network.operator)]).toEqual([[], [], []]);
+    const { size } = pool;
+    await intake.gossiped(1, [bond(opened)]);
+    expect(pool.size).toBe(size + 1);
+    await stop();
+  });
+
   it('acknowledges with a signature over chain and id, again for the same transaction, and still when it is in a block', async () => {
     const { chain, pool, intake, accepted, stop } = await start();
     const raw = testReport(network, 'a');

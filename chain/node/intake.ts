@@ -12,11 +12,12 @@ import { LedgerError } from '../ledger/ledgerError.js';
 import { recordAt } from '../ledger/state.js';
 import { idOfText, parseTransaction } from '../ledger/transaction.js';
 import type { ReadTransaction } from '../ledger/transactionReader.js';
-import { stateKeys, type AccountRecord, type Acknowledgement } from '../types.js';
+import { stateKeys, type AccountRecord, type Acknowledgement, type Payloads } from '../types.js';
 import type { Refusal } from './api/context.js';
 import type { ChainState } from './chainState.js';
 import type { Mempool, Waiting } from './mempool.js';
 import type { Pace } from './pace.js';
+import { RateLimits } from './rateLimits.js';
 import { SlowRequests } from './slowRequests.js';
 import type { MempoolLog } from './storage/mempoolLog.js';
 import { TURN_MS } from './turnMs.js';
@@ -40,6 +41,7 @@ export class Intake {
   readonly #unread = new Map<number, Unread>();
   #reading: Promise<void> | undefined;
   readonly #slow = new SlowRequests(MAX_UNREAD);
+  readonly #rates = new RateLimits();
 
   constructor(
     private readonly chain: ChainState,
@@ -155,6 +157,8 @@ export class Intake {
       const message = full === 'Full' ? 'the mempool is full; try again when blocks have made room' : `account ${sender} has too many transactions waiting; try again in a moment`;
       return { transactionId: read.id, code: `Mempool${full}`, message };
     }
+    const waitMs = this.#waitOf(read);
+    if (waitMs > 0) return { transactionId: read.id, code: 'RateLimited', message: `account ${sender} has sent as much as a validator takes of it; try again in ${Math.ceil(waitMs / 60_000)} min` };
     const entry = this.#entry(read, true, this.log.append(read.raw));
     entry.durable.catch(() => undefined);
     this.pool.add(entry);
@@ -177,9 +181,24 @@ export class Intake {
 
   /** Whoever bonds for a key opens an account for it, with the role `validator` alone. */
   #isStranger(sender: string): boolean {
-    const { state, sets } = this.chain;
-    const roles = recordAt<AccountRecord>(state, stateKeys.account(sender))?.roles ?? [];
-    return roles.length === 1 && roles[0] === 'validator' && !sets.slice(-2).some(({ set }) => set.validators.some(({ ed25519PublicKey }) => ed25519PublicKey === sender));
+    const roles = this.#account(sender)?.roles ?? [];
+    return roles.length === 1 && roles[0] === 'validator' && !this.#isMember(sender);
+  }
+
+  /** 0 where it is within its sender's rate, and counted. The cluster's programs and the set's members have none. */
+  #waitOf({ raw, transaction: { body } }: ReadTransaction): number {
+    const { sender, type, payload } = body;
+    if (this.#account(sender)?.roles.some((role) => role !== 'party' && role !== 'validator') || this.#isMember(sender)) return 0;
+    const opensAccount = type === 'stake.bond' && !this.#account((payload as Payloads['stake.bond']).account);
+    return this.#rates.take({ sender, isStranger: this.#isStranger(sender), opensAccount, bytes: Buffer.byteLength(raw) });
+  }
+
+  #account(key: string): AccountRecord | undefined {
+    return recordAt<AccountRecord>(this.chain.state, stateKeys.account(key));
+  }
+
+  #isMember(key: string): boolean {
+    return this.chain.sets.slice(-2).some(({ set }) => set.validators.some(({ ed25519PublicKey }) => ed25519PublicKey === key));
   }
 
   /** Of distinct transactions, with one signature. */

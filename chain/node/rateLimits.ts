@@ -1,0 +1,50 @@
+// How much a validator takes from an account that is not one of the cluster's programs: token buckets (RFC 3290, 5.1.3), for fees are too low to keep anybody from filling disks and heap (ADR 32).
+import { boundedCache } from '../../api/boundedCache.js';
+
+const [KIB, MIB, DAY_MS] = [2 ** 10, 2 ** 20, 86_400_000];
+/** Beside its own bytes, of each transaction: its receipt, its indices and the records that it leaves. */
+const TRANSACTION_BYTES = 4 * KIB;
+/** Of one that opens an account, which has a bucket of its own from then on. */
+const OPENING_BYTES = 4 * MIB;
+
+interface Rate {
+  burst: number;
+  perDay: number;
+}
+/** Of a party; and of all strangers together, for what they send beyond their own. */
+const LARGE: Rate = { burst: 64 * MIB, perDay: 16 * MIB };
+/** Of a stranger, whatever the others send. */
+const SMALL: Rate = { burst: 256 * KIB, perDay: 32 * KIB };
+const ALL_STRANGERS = '';
+
+export interface Sent {
+  sender: string;
+  /** Anybody can open such accounts, and any number of them. */
+  isStranger: boolean;
+  opensAccount: boolean;
+  bytes: number;
+}
+
+export class RateLimits {
+  /** When each bucket is full again, by `now`. */
+  readonly #fullAt = boundedCache<number>(10_000);
+
+  constructor(private readonly now = (): number => performance.now()) {}
+
+  /** 0: it is taken, and counted. Otherwise the milliseconds until it would be. */
+  take({ sender, isStranger, opensAccount, bytes }: Sent): number {
+    const cost = bytes + (opensAccount ? OPENING_BYTES : TRANSACTION_BYTES);
+    if (!isStranger) return this.#takeFrom(sender, LARGE, cost);
+    const own = this.#takeFrom(sender, SMALL, cost);
+    return own === 0 ? 0 : Math.min(own, this.#takeFrom(ALL_STRANGERS, LARGE, cost));
+  }
+
+  #takeFrom(bucket: string, { burst, perDay }: Rate, cost: number): number {
+    if (cost > burst) return Infinity;
+    const [now, msOf] = [this.now(), (bytes: number) => Math.round((bytes * DAY_MS) / perDay)];
+    const fullAt = Math.max(now, this.#fullAt.get(bucket) ?? now) + msOf(cost);
+    const wait = Math.max(0, fullAt - now - msOf(burst));
+    if (wait === 0) this.#fullAt.set(bucket, fullAt);
+    return wait;
+  }
+}
