@@ -4,7 +4,6 @@ import { connect, type AddressInfo } from 'node:net';
 import { once } from 'node:events';
 import { expect, it } from 'vitest';
 import { HeldBytes } from './heldBytes.js';
-import { sendInPieces } from './testing/sendInPieces.js';
 
 const MIB = 1024 * 1024;
 
@@ -59,14 +58,5 @@ it('holds so much of requests that do not end, and cuts off the one that began f
   expect(slow.map(({ response }) => response.destroyed)).toEqual([true, false, false]);
   for (const { socket } of slow) socket.destroy();
   server.closeAllConnections();
-  server.close();
-});
-
-it('cuts off a body that comes a byte at a time, unless it is short', async () => {
-  const held = new HeldBytes();
-  const server = createServer((request, response) => held.addBody(request, response, () => request.on('end', () => response.end()))).listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  const status = (length: number, size: number) => sendInPieces((server.address() as AddressInfo).port, '/', ' '.repeat(length), size);
-  expect([await status(2_000, 1), await status(1_000, 1), await status(4 * MIB, 200)]).toEqual([undefined, 200, 200]);
   server.close();
 });

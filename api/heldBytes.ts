@@ -1,6 +1,6 @@
 // What clients make a server hold in memory, requests that are not answered yet and answers that are not taken yet: past a number of bytes the oldest is cut off.
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { notTooFine, PIECE_BYTES } from './finePieces.js';
+import { PIECE_BYTES } from './finePieces.js';
 
 const MAX_BYTES = 128 * 1024 * 1024;
 
@@ -38,7 +38,7 @@ export class HeldBytes {
   /** Goes before whoever reads the body, who has to begin at once: it flows from now on. */
   readonly addBody = (request: IncomingMessage, answer: Answer, next: () => void): void => {
     request.on('data', (chunk: Buffer) => this.add(answer, chunk.length + PIECE_BYTES));
-    notTooFine(request, answer, next);
+    next();
   };
 
   #forget(answer: Answer): void {

@@ -1,9 +1,9 @@
-import { EventEmitter } from 'node:events';
+import { EventEmitter, once } from 'node:events';
 import { createServer } from 'node:http';
 import net, { type AddressInfo } from 'node:net';
 import { PassThrough } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { oneAtATime } from './oneAtATime.js';
 
 it('answers what came in one packet one after the other, and other connections meanwhile', async () => {
@@ -62,7 +62,7 @@ it('lets only so many wait on all connections together, and has room again when 
   const listener = oneAtATime(() => undefined);
   const asking = (count: number) => {
     const socket = new PassThrough();
-    for (let asked = 0; asked < count; asked++) listener({ socket } as never, new EventEmitter() as never);
+    for (let asked = 0; asked < count; asked++) listener({ socket, headers: {} } as never, new EventEmitter() as never);
     return socket;
   };
   const many = Array.from({ length: 16 }, () => asking(257));
@@ -70,4 +70,30 @@ it('lets only so many wait on all connections together, and has room again when 
   many[0]!.destroy();
   await sleep(5);
   expect(asking(200).destroyed).toBe(false);
+});
+
+describe('a body', () => {
+  /** In chunks of a size (RFC 9112, 7.1). */
+  const post = (length: number, size: number) =>
+    `POST / HTTP/1.1\r\nhost: a\r\ntransfer-encoding: chunked\r\n\r\n${`${size.toString(16)}\r\n${' '.repeat(size)}\r\n`.repeat(length / size)}0\r\n\r\n`;
+  const slow = 'GET /slow HTTP/1.1\r\nhost: a\r\n\r\n';
+  const last = 'GET / HTTP/1.1\r\nhost: a\r\nconnection: close\r\n\r\n';
+
+  it.each([
+    ['that is short may come a byte at a time', post(1_000, 1), 2],
+    ['that is long may come in pieces of 128 bytes', post(2 ** 20, 128), 2],
+    ['that is long may not come a byte at a time', post(2_000, 1), 0],
+    ['that waits may come as TCP cuts it', slow + post(536_000, 536), 3],
+    ['that waits may not come a byte at a time, though it is short', slow + post(100, 1), 0],
+    ['may not wait behind another that does', slow + post(8, 8) + post(8, 8), 0],
+  ])('%s', async (_name, sent, answers) => {
+    const server = createServer(oneAtATime((request, response) => void request.resume().once('end', () => setTimeout(() => response.end(), request.url === '/slow' ? 100 : 0))));
+    onTestFinished(() => void server.close());
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    const socket = net.connect((server.address() as AddressInfo).port, '127.0.0.1');
+    let text = '';
+    socket.on('data', (data) => (text += String(data))).on('error', () => undefined).write(sent + last);
+    await new Promise((resolve) => socket.once('close', resolve));
+    expect(text.split('HTTP/1.1 200').length - 1).toBe(answers);
+  });
 });

@@ -1,12 +1,17 @@
 // What a client asks ahead on one connection waits for the answer before: thousands of questions fit into one packet, and Node hands them over in one go.
-import type { RequestListener } from 'node:http';
+import type { IncomingMessage, RequestListener } from 'node:http';
 import type { Socket } from 'node:net';
+import { cutOffIfTooFine } from './finePieces.js';
 
 /** Each takes some 100 times its length in memory, and the answer before it may never end, as that of /v1/events. */
 const MAX_AHEAD = 256;
 /** Of all connections. Beyond it each may still have one: a client that waits for its answers can be heard before the last is closed. */
 const MAX_AHEAD_OF_ALL = 4_096;
 
+/** RFC 9112, 6.3. */
+const hasBody = ({ headers }: IncomingMessage): boolean => headers['transfer-encoding'] !== undefined || Number(headers['content-length']) > 0;
+
+/** Of requests with a body, one may be asked ahead; and none may come in too fine pieces. */
 export function oneAtATime(listener: RequestListener): RequestListener {
   /** The first of each is being answered. */
   const queues = new WeakMap<Socket, (() => void)[]>();
@@ -21,7 +26,8 @@ export function oneAtATime(listener: RequestListener): RequestListener {
   return (request, response) => {
     const { socket } = request;
     const queue = queues.get(socket) ?? newQueue(socket);
-    if (socket.destroyed || queue.length > (waiting < MAX_AHEAD_OF_ALL ? MAX_AHEAD : 1)) return void socket.destroy();
+    if (socket.destroyed || queue.length > (waiting < MAX_AHEAD_OF_ALL && !hasBody(request) ? MAX_AHEAD : 1)) return void socket.destroy();
+    if (hasBody(request)) cutOffIfTooFine(request);
     const goOn = () => {
       queue.shift();
       if (queue.length === 0) return;

@@ -8,7 +8,6 @@ import path from 'node:path';
 import tls from 'node:tls';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { shareConnections } from '../api/fairShare.js';
-import { sendInPieces } from '../api/testing/sendInPieces.js';
 import { issueCertificate, makeAuthority, type PemPair } from '../e2e/cluster/pki/certificates.js';
 import { allowQuietly } from './admission/review.js';
 import { createLogger } from './logger.js';
@@ -104,14 +103,6 @@ describe('the HTTPS port', () => {
     await once(plain, 'listening');
     const { headers } = await fetch(`http://127.0.0.1:${(plain.address() as AddressInfo).port}/validate`, { method: 'POST', body: review });
     expect(headers.get('connection')).toBe(connection);
-  });
-
-  it('cuts off a body that comes a byte at a time', async () => {
-    const plain = createApp(answers, createMetrics(), logger).listen(0, '127.0.0.1');
-    onTestFinished(() => plain.close().closeAllConnections());
-    await once(plain, 'listening');
-    const status = (size: number) => sendInPieces((plain.address() as AddressInfo).port, '/validate', review.padEnd(5_000), size);
-    expect([await status(1), await status(128)]).toEqual([undefined, 200]);
   });
 
   it.each(['/validate', '/mutate'])('%s keeps no name that the caller made up, in metrics, and only its beginning in the log', async (where) => {

@@ -2,7 +2,6 @@
 import https from 'node:https';
 import express, { type ErrorRequestHandler, type Express, type Request, type RequestHandler, type Response } from 'express';
 import { shareConnections } from '../api/fairShare.js';
-import { notTooFine } from '../api/finePieces.js';
 import { KEEP_ALIVE_MS } from '../api/http.js';
 import { oneAtATime } from '../api/oneAtATime.js';
 import { parseAnswer } from '../api/parseAnswer.js';
@@ -94,7 +93,7 @@ function handler(answer: Answer, metrics: Metrics, logger: Logger) {
 
 export function createApp(answers: { validate: Answer; mutate: Answer }, metrics: Metrics, logger: Logger): Express {
   const app = express().disable('x-powered-by').disable('etag');
-  const json = [largeBodies({ small: SMALL_BODY_BYTES, together: LARGE_BODIES_BYTES }), notTooFine, express.text({ limit: MAX_BODY_BYTES, type: () => true, inflate: false }), parseBody];
+  const json = [largeBodies({ small: SMALL_BODY_BYTES, together: LARGE_BODIES_BYTES }), express.text({ limit: MAX_BODY_BYTES, type: () => true, inflate: false }), parseBody];
   for (const name of ['validate', 'mutate'] as const) {
     app.post(PATHS[name], json, handler(answers[name], metrics, logger));
     app.all(

@@ -22,8 +22,8 @@ const servedKey = (nodeId: string, serviceId: string): string => `served/${nodeI
 const MAX_ENDPOINTS = 256;
 /** Whose calls are shared anew when a node leaves: as many as by one heartbeat. */
 const MAX_SERVICES = 256;
-/** Of a node that leaves: each is written anew. */
-const MAX_LEAVING = 1_024;
+/** Endpoints of those services together, whoever's they are: each is read, and may be written anew. A cluster's agent has 3,000 at most. */
+const MAX_CONCERNED = 4_096;
 /** Of one endpoint, as JSON; since version 2. Each heartbeat writes them anew, and each decision reads those of the whole service. */
 const MAX_CAPABILITIES_BYTES = 256;
 /** Whoever has not spoken for an endpoint for so long, as of the block before, has left it: its node may be gone, and its address another's by now. */
@@ -120,11 +120,12 @@ export function endCallsTo(state: Overlay, block: BlockContext, nodeId: string):
   for (const [key] of state.list(servedKey(nodeId, ''))) {
     if (services.push(key.slice(servedKey(nodeId, '').length)) > MAX_SERVICES) throw new Refusal('InUse', `node ${nodeId} serves more than ${MAX_SERVICES} services; remove its endpoints first`);
   }
-  const serving: EndpointRecord[] = [];
+  const concerned: EndpointRecord[] = [];
   for (const serviceId of services) {
-    if (serving.push(...endpointsOf(state, serviceId).filter((endpoint) => endpoint.nodeId === nodeId)) > MAX_LEAVING)
-      throw new Refusal('InUse', `node ${nodeId} has more than ${MAX_LEAVING} endpoints; remove them first`);
+    if (concerned.push(...endpointsOf(state, serviceId)) > MAX_CONCERNED)
+      throw new Refusal('InUse', `node ${nodeId} serves services with more than ${MAX_CONCERNED} endpoints; remove its own first`);
   }
+  const serving = concerned.filter((endpoint) => endpoint.nodeId === nodeId);
   for (const endpoint of serving) state.write(stateKeys.endpoint(endpoint.serviceId, endpoint.endpointUrl), { ...endpoint, healthStatus: 'Unhealthy' } satisfies EndpointRecord);
   return services.filter((serviceId) => balance(state, block, serviceId));
 }

@@ -193,14 +193,14 @@ it('a node does not leave while too many services would have to be balanced for 
   expect([leave(), [...chain.state.list('served/')]]).toEqual(['Removed', []]);
 });
 
-it('nor while too many endpoints would have to be written', () => {
+it('nor while too many endpoints would have to be read', () => {
   chain = new ReadyChain({}, testGenesis({ protocol: 2 }));
   const sample = { ...endpoint(1), healthStatus: 'Unknown', latencyMicros: 0, lastHeartbeat: 0 };
-  const endpoints = Array.from({ length: 1_025 }, (_, at) => ({ serviceId: `payments/s${at % 5}`, endpointUrl: `tcp://10.0.0.1:${at}` }));
+  const endpoints = Array.from({ length: 4_097 }, (_, at) => ({ serviceId: `payments/s${at % 17}`, endpointUrl: `tcp://10.0.0.1:${at}` }));
   chain.state.apply(endpoints.map((one) => [stateKeys.endpoint(one.serviceId, one.endpointUrl), JSON.stringify({ ...sample, ...one })]));
-  chain.run('node-operator', 'endpoint.beat', { endpoints: endpoints.slice(0, 5).map((one) => ({ ...one, healthy: true, latencyMicros: 1 })) });
+  chain.run('node-operator', 'endpoint.beat', { endpoints: endpoints.slice(0, 17).map((one) => ({ ...one, healthy: true, latencyMicros: 1 })) });
   const leave = () => chain.run('node-operator', 'node.remove', { name: 'eu-1' });
-  expect(leave()).toMatchObject({ code: 'InUse', reason: 'node eu-1 has more than 1024 endpoints; remove them first' });
+  expect(leave()).toMatchObject({ code: 'InUse', reason: 'node eu-1 serves services with more than 4096 endpoints; remove its own first' });
   chain.run('node-operator', 'endpoint.remove', endpoints.at(-1)!);
   expect(leave().code).toBe('Removed');
 });
