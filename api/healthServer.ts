@@ -1,7 +1,7 @@
 // What the kubelet and Prometheus ask a program: /healthz, /readyz and /metrics. Without a web framework: at rest, probes are much of what a program does.
 import type { RequestListener, Server } from 'node:http';
 import { Registry } from 'prom-client';
-import { shareConnections } from './fairShare.js';
+import { limitServer } from './limitServer.js';
 import { http } from './http.js';
 import { oneAtATime } from './oneAtATime.js';
 
@@ -45,7 +45,7 @@ export function createHealthServer(health: Health, checkEveryMs = CHECK_EVERY_MS
         return send(404, 'there are /healthz, /readyz and /metrics\n');
     }
   };
-  const server = http.createServer(limits, oneAtATime(listener));
-  shareConnections(server, MAX_CONNECTIONS);
+  const server = http.createServer(limits, oneAtATime(listener, { takesBodies: false }));
+  limitServer(server, MAX_CONNECTIONS);
   return server;
 }

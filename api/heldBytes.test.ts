@@ -1,7 +1,7 @@
 // Whoever asks for large answers and never reads them, or sends large requests and never ends them, loses the oldest; everybody else keeps all.
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import { connect, type AddressInfo } from 'node:net';
-import { once } from 'node:events';
+import { EventEmitter, once } from 'node:events';
 import { expect, it } from 'vitest';
 import { HeldBytes } from './heldBytes.js';
 
@@ -59,4 +59,17 @@ it('holds so much of requests that do not end, and cuts off the one that began f
   for (const { socket } of slow) socket.destroy();
   server.closeAllConnections();
   server.close();
+});
+
+it('takes only small ones while much that was cut off has not closed yet', () => {
+  const held = new HeldBytes(4 * MIB);
+  const holding = (bytes: number) => {
+    const answer = Object.assign(new EventEmitter(), { destroyed: false, destroy: () => (answer.destroyed = true) });
+    held.add(answer as never, bytes);
+    return answer;
+  };
+  const first = [3 * MIB, 2 * MIB, MIB, 1_000].map(holding);
+  expect(first.map(({ destroyed }) => destroyed)).toEqual([true, false, true, false]);
+  first[0]!.emit('close');
+  expect(holding(MIB).destroyed).toBe(false);
 });

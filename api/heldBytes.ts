@@ -3,6 +3,8 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { PIECE_BYTES } from './finePieces.js';
 
 const MAX_BYTES = 128 * 1024 * 1024;
+/** Less than one read from a socket. */
+const FEW_BYTES = 32 * 1024;
 
 type Answer = Pick<ServerResponse, 'destroy' | 'destroyed' | 'once'>;
 
@@ -10,6 +12,8 @@ export class HeldBytes {
   /** The oldest first. */
   readonly #held = new Map<Answer, number>();
   #bytes = 0;
+  /** Of those that were cut off. It is free when they close, and until then a thousand others can be read. */
+  #leaving = 0;
 
   constructor(private readonly most = MAX_BYTES) {}
 
@@ -20,11 +24,10 @@ export class HeldBytes {
     if (before === undefined) answer.once('close', () => this.#forget(answer));
     this.#held.set(answer, (before ?? 0) + bytes);
     this.#bytes += bytes;
+    if (this.#leaving > this.most / 2 && this.#held.get(answer)! > FEW_BYTES) return this.#cutOff(answer);
     for (const [oldest, waiting] of this.#held) {
       if (this.#bytes <= this.most || oldest === answer) return;
-      if (waiting === 0) continue;
-      this.#forget(oldest);
-      oldest.destroy();
+      if (waiting > 0) this.#cutOff(oldest);
     }
   }
 
@@ -40,6 +43,14 @@ export class HeldBytes {
     request.on('data', (chunk: Buffer) => this.add(answer, chunk.length + PIECE_BYTES));
     next();
   };
+
+  #cutOff(answer: Answer): void {
+    const bytes = this.#held.get(answer)!;
+    this.#forget(answer);
+    this.#leaving += bytes;
+    answer.once('close', () => (this.#leaving -= bytes));
+    answer.destroy();
+  }
 
   #forget(answer: Answer): void {
     this.#bytes -= this.#held.get(answer) ?? 0;

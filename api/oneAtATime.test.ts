@@ -1,9 +1,10 @@
 import { EventEmitter, once } from 'node:events';
-import { createServer } from 'node:http';
+import { createServer, type RequestListener } from 'node:http';
 import net, { type AddressInfo } from 'node:net';
 import { PassThrough } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { limitServer } from './limitServer.js';
 import { oneAtATime } from './oneAtATime.js';
 
 it('answers what came in one packet one after the other, and other connections meanwhile', async () => {
@@ -62,7 +63,7 @@ it('lets only so many wait on all connections together, and has room again when 
   const listener = oneAtATime(() => undefined);
   const asking = (count: number) => {
     const socket = new PassThrough();
-    for (let asked = 0; asked < count; asked++) listener({ socket, headers: {} } as never, new EventEmitter() as never);
+    for (let asked = 0; asked < count; asked++) listener({ socket, headers: {}, rawHeaders: [] } as never, new EventEmitter() as never);
     return socket;
   };
   const many = Array.from({ length: 16 }, () => asking(257));
@@ -86,8 +87,13 @@ describe('a body', () => {
     ['that waits may come as TCP cuts it', slow + post(536_000, 536), 3],
     ['that waits may not come a byte at a time, though it is short', slow + post(100, 1), 0],
     ['may not wait behind another that does', slow + post(8, 8) + post(8, 8), 0],
-  ])('%s', async (_name, sent, answers) => {
-    const server = createServer(oneAtATime((request, response) => void request.resume().once('end', () => setTimeout(() => response.end(), request.url === '/slow' ? 100 : 0))));
+    ['may follow many headers', post(8, 8).replace('host', `${'a: b\r\n'.repeat(90)}host`), 2],
+    ['may not hide behind more of them', post(8, 8).replace('transfer', `${'a: b\r\n'.repeat(1_100)}transfer`), 0],
+    ['may not wait where none is taken', slow + post(8, 8), 0],
+  ])('%s', async (name, sent, answers) => {
+    const listener: RequestListener = (request, response) => void request.resume().once('end', () => setTimeout(() => response.end(), request.url === '/slow' ? 100 : 0));
+    const server = createServer(oneAtATime(listener, { takesBodies: !name.includes('none is taken') }));
+    limitServer(server, 1);
     onTestFinished(() => void server.close());
     await once(server.listen(0, '127.0.0.1'), 'listening');
     const socket = net.connect((server.address() as AddressInfo).port, '127.0.0.1');

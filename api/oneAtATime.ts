@@ -2,6 +2,7 @@
 import type { IncomingMessage, RequestListener } from 'node:http';
 import type { Socket } from 'node:net';
 import { cutOffIfTooFine } from './finePieces.js';
+import { MOST_HEADERS } from './limitServer.js';
 
 /** Each takes some 100 times its length in memory, and the answer before it may never end, as that of /v1/events. */
 const MAX_AHEAD = 256;
@@ -11,8 +12,8 @@ const MAX_AHEAD_OF_ALL = 4_096;
 /** RFC 9112, 6.3. */
 const hasBody = ({ headers }: IncomingMessage): boolean => headers['transfer-encoding'] !== undefined || Number(headers['content-length']) > 0;
 
-/** Of requests with a body, one may be asked ahead; and none may come in too fine pieces. */
-export function oneAtATime(listener: RequestListener): RequestListener {
+/** Of requests with a body, one may be asked ahead, or none where none is taken; and none may come in too fine pieces. */
+export function oneAtATime(listener: RequestListener, { takesBodies = true } = {}): RequestListener {
   /** The first of each is being answered. */
   const queues = new WeakMap<Socket, (() => void)[]>();
   let waiting = 0;
@@ -26,7 +27,9 @@ export function oneAtATime(listener: RequestListener): RequestListener {
   return (request, response) => {
     const { socket } = request;
     const queue = queues.get(socket) ?? newQueue(socket);
-    if (socket.destroyed || queue.length > (waiting < MAX_AHEAD_OF_ALL && !hasBody(request) ? MAX_AHEAD : 1)) return void socket.destroy();
+    const mostAhead = hasBody(request) ? Number(takesBodies) : waiting < MAX_AHEAD_OF_ALL ? MAX_AHEAD : 1;
+    // A header that was dropped may have been the one that tells of a body.
+    if (socket.destroyed || queue.length > mostAhead || request.rawHeaders.length >= 2 * MOST_HEADERS) return void socket.destroy();
     if (hasBody(request)) cutOffIfTooFine(request);
     const goOn = () => {
       queue.shift();

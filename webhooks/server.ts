@@ -1,7 +1,7 @@
 // The HTTPS server: two paths that take an AdmissionReview, and limits that no input gets past.
 import https from 'node:https';
 import express, { type ErrorRequestHandler, type Express, type Request, type RequestHandler, type Response } from 'express';
-import { shareConnections } from '../api/fairShare.js';
+import { limitServer } from '../api/limitServer.js';
 import { KEEP_ALIVE_MS } from '../api/http.js';
 import { oneAtATime } from '../api/oneAtATime.js';
 import { parseAnswer } from '../api/parseAnswer.js';
@@ -9,6 +9,7 @@ import { isPersonalName } from '../receipts/personalCommitment.js';
 import { cutText } from '../receipts/write/buildStatement.js';
 import { ReviewError, readReview, writeReview, type AdmissionRequest } from './admission/review.js';
 import type { Answered } from './answer.js';
+import { heavyBodies } from './heavyBodies.js';
 import { largeBodies } from './largeBodies.js';
 import type { Logger } from './logger.js';
 import type { Metrics } from './metrics.js';
@@ -45,13 +46,23 @@ const refuseBody: ErrorRequestHandler = (error: { status?: number; message?: str
   });
 };
 
-const parseBody: RequestHandler = (incoming, _response, next) => {
-  if (incoming.body) incoming.body = parseAnswer(incoming.body as string, MAX_VALUES);
-  next();
-};
+type Handler = (incoming: Request, response: Response) => Promise<void>;
 
-function handler(answer: Answer, metrics: Metrics, logger: Logger) {
-  return async (incoming: Request, response: Response) => {
+/** Until its turn a body is bytes, outside the heap; of who has gone by then, nothing. */
+function parsing(inTurn: ReturnType<typeof heavyBodies>, handle: Handler): RequestHandler {
+  return (incoming, response) => {
+    if (!(incoming.body as Buffer | undefined)?.length) return handle(incoming, response);
+    response.once('close', () => (incoming.body = undefined));
+    return inTurn(incoming.body as Buffer, async () => {
+      if (incoming.body === undefined) return;
+      incoming.body = parseAnswer(String(incoming.body), MAX_VALUES);
+      await handle(incoming, response);
+    });
+  };
+}
+
+function handler(answer: Answer, metrics: Metrics, logger: Logger): Handler {
+  return async (incoming, response) => {
     const began = process.hrtime.bigint();
     let request: AdmissionRequest;
     try {
@@ -93,9 +104,10 @@ function handler(answer: Answer, metrics: Metrics, logger: Logger) {
 
 export function createApp(answers: { validate: Answer; mutate: Answer }, metrics: Metrics, logger: Logger): Express {
   const app = express().disable('x-powered-by').disable('etag');
-  const json = [largeBodies({ small: SMALL_BODY_BYTES, together: LARGE_BODIES_BYTES }), express.text({ limit: MAX_BODY_BYTES, type: () => true, inflate: false }), parseBody];
+  const inTurn = heavyBodies(SMALL_BODY_BYTES);
+  const reading = [largeBodies({ small: SMALL_BODY_BYTES, together: LARGE_BODIES_BYTES }), express.raw({ limit: MAX_BODY_BYTES, type: () => true, inflate: false })];
   for (const name of ['validate', 'mutate'] as const) {
-    app.post(PATHS[name], json, handler(answers[name], metrics, logger));
+    app.post(PATHS[name], reading, parsing(inTurn, handler(answers[name], metrics, logger)));
     app.all(
       PATHS[name],
       (_request, response) => void response.status(405).json({ error: { code: 'MethodNotAllowed', message: 'use POST with an AdmissionReview' } }),
@@ -124,7 +136,7 @@ export function createHttpsServer(app: Express, pair: { certificate: string; key
     { ...limits, ...clients, cert: pair.certificate, key: pair.key, minVersion: 'TLSv1.2', handshakeTimeout: HEADERS_TIMEOUT_MS },
     oneAtATime(app),
   );
-  shareConnections(server, MAX_CONNECTIONS);
+  limitServer(server, MAX_CONNECTIONS);
   server.on('tlsClientError', (_error, socket) => socket.destroy());
   return server;
 }

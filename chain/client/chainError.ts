@@ -24,7 +24,7 @@ export type ChainErrorCode =
 export interface ChainErrorDetails {
   /** Of the first validator that refused. */
   refusal?: { code: string; message: string; field?: string };
-  /** Id of a transaction that some validators have stored, too few: it may be executed all the same. */
+  /** Id of a transaction that some validators have stored, too few, or may have: it may be executed all the same. */
   stored?: string;
   /** Endpoints that did not answer, or not with anything usable, and why. */
   faults?: { endpoint: string; fault: string }[];

@@ -132,6 +132,12 @@ describe('submission', () => {
     await expect(refused).rejects.toMatchObject({ details: { refusal: { code: 'VerdictMismatch' } } });
   });
 
+  it('says that what most refuse for its rate may be executed all the same', async () => {
+    const client = await network.startedClient();
+    for (const validator of network.validators.slice(1)) validator.refuse = () => ({ code: 'RateLimited', message: 'too much' });
+    await expect(client.submit('reconcile.report', report)).rejects.toMatchObject({ code: 'Refused', details: { stored: expect.stringMatching(/^[0-9a-f]{64}$/) as string } });
+  });
+
   it('tries again what a validator refuses only because it has yet to see a block', async () => {
     const client = await network.startedClient();
     for (const validator of network.validators) {

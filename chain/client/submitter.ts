@@ -172,8 +172,9 @@ interface Count {
 function failure(type: string, id: string, { acknowledged, needed, refusals, silent, faulty }: Count): ChainError {
   const faults = [...silent].map(([endpoint, fault]) => ({ endpoint, fault }));
   const refusal = mostCommon(refusals);
+  // Each counts rates by itself: one that has not answered yet may take it.
   if (refusal && refusals.length > faulty)
-    return new ChainError('Refused', `validators refused ${type}: ${refusal.code}: ${refusal.message}`, { refusal, faults });
+    return new ChainError('Refused', `validators refused ${type}: ${refusal.code}: ${refusal.message}`, { refusal, ...(refusal.code === 'RateLimited' ? { stored: id } : {}), faults });
   const silentOnes = faults.map(({ endpoint, fault }) => `${endpoint} (${fault})`).join(', ');
   const also = refusal ? `; refused by ${refusals.length}: ${refusal.code}: ${refusal.message}` : '';
   return new ChainError(

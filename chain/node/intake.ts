@@ -182,23 +182,20 @@ export class Intake {
   /** Whoever bonds for a key opens an account for it, with the role `validator` alone. */
   #isStranger(sender: string): boolean {
     const roles = this.#account(sender)?.roles ?? [];
-    return roles.length === 1 && roles[0] === 'validator' && !this.#isMember(sender);
+    return roles.length === 1 && roles[0] === 'validator' && !isIn(this.chain.sets.slice(-2), sender);
   }
 
   /** 0 where it is within its sender's rate, and counted. The cluster's programs and the set's members have none. */
   #waitOf({ raw, transaction: { body } }: ReadTransaction): number {
     const { sender, type, payload } = body;
-    if (this.#account(sender)?.roles.some((role) => role !== 'party' && role !== 'validator') || this.#isMember(sender)) return 0;
+    const roles = this.#account(sender)?.roles ?? [];
+    if (roles.some((role) => role !== 'party' && role !== 'validator') || isIn([this.chain.setAt(this.chain.height + 1), this.chain.sets.at(-1)!], sender)) return 0;
     const opensAccount = type === 'stake.bond' && !this.#account((payload as Payloads['stake.bond']).account);
-    return this.#rates.take({ sender, isStranger: this.#isStranger(sender), opensAccount, bytes: Buffer.byteLength(raw) });
+    return this.#rates.take({ sender, isStranger: this.#isStranger(sender), makes: opensAccount ? 'account' : type === 'agreement.deploy' ? 'agreement' : 'receipt', bytes: Buffer.byteLength(raw) });
   }
 
   #account(key: string): AccountRecord | undefined {
     return recordAt<AccountRecord>(this.chain.state, stateKeys.account(key));
-  }
-
-  #isMember(key: string): boolean {
-    return this.chain.sets.slice(-2).some(({ set }) => set.validators.some(({ ed25519PublicKey }) => ed25519PublicKey === key));
   }
 
   /** Of distinct transactions, with one signature. */
@@ -212,6 +209,8 @@ export class Intake {
     return ids.map((id, index) => ({ transactionId: id, validator, height, signature, batch: places[index]! }));
   }
 }
+
+const isIn = (sets: ChainState['sets'], key: string): boolean => sets.some(({ set }) => set.validators.some(({ ed25519PublicKey }) => ed25519PublicKey === key));
 
 function notAValidator(transactionId: string): Refusal {
   return { transactionId, code: 'NotAValidator', message: 'this node is no member of the validator set and can promise nothing; submit to its members' };

@@ -8,7 +8,7 @@ let limits: RateLimits;
 beforeEach(() => {
   limits = new RateLimits(() => now);
 });
-const sent = (sender: string, more: Partial<Sent> = {}): Sent => ({ sender, isStranger: sender.startsWith('stranger'), opensAccount: false, bytes: 4 * KIB, ...more });
+const sent = (sender: string, more: Partial<Sent> = {}): Sent => ({ sender, isStranger: sender.startsWith('stranger'), makes: 'receipt', bytes: 4 * KIB, ...more });
 function taken(one: Sent): number {
   let count = 0;
   while (limits.take(one) === 0) count += 1;
@@ -35,7 +35,11 @@ it('lets strangers share one large bucket, and leaves each a small one that no o
   expect(limits.take(sent('bank'))).toBe(0);
 });
 
+it('takes far fewer agreements than other transactions', () => {
+  expect(taken(sent('bank', { makes: 'agreement' }))).toBe(127);
+});
+
 it('opens few accounts for a party, and as few for all strangers together', () => {
-  expect(['bank', 'stranger-1', 'stranger-2'].map((sender) => taken(sent(sender, { opensAccount: true })))).toEqual([15, 15, 0]);
+  expect(['bank', 'stranger-1', 'stranger-2'].map((sender) => taken(sent(sender, { makes: 'account' })))).toEqual([15, 15, 0]);
   expect(limits.take(sent('stranger-2'))).toBe(0);
 });

@@ -2,10 +2,15 @@
 import { boundedCache } from '../../api/boundedCache.js';
 
 const [KIB, MIB, DAY_MS] = [2 ** 10, 2 ** 20, 86_400_000];
-/** Beside its own bytes, of each transaction: its receipt, its indices and the records that it leaves. */
-const TRANSACTION_BYTES = 4 * KIB;
-/** Of one that opens an account, which has a bucket of its own from then on. */
-const OPENING_BYTES = 4 * MIB;
+/** What a transaction counts beside its own bytes, by what it makes. */
+const BYTES_OF = {
+  /** With its indices and a few records. */
+  receipt: 4 * KIB,
+  /** A record for each party, and up to three versions of the policy set, each of which lists all its members. */
+  agreement: 512 * KIB,
+  /** It has a bucket of its own from then on. */
+  account: 4 * MIB,
+};
 
 interface Rate {
   burst: number;
@@ -21,7 +26,7 @@ export interface Sent {
   sender: string;
   /** Anybody can open such accounts, and any number of them. */
   isStranger: boolean;
-  opensAccount: boolean;
+  makes: keyof typeof BYTES_OF;
   bytes: number;
 }
 
@@ -32,8 +37,8 @@ export class RateLimits {
   constructor(private readonly now = (): number => performance.now()) {}
 
   /** 0: it is taken, and counted. Otherwise the milliseconds until it would be. */
-  take({ sender, isStranger, opensAccount, bytes }: Sent): number {
-    const cost = bytes + (opensAccount ? OPENING_BYTES : TRANSACTION_BYTES);
+  take({ sender, isStranger, makes, bytes }: Sent): number {
+    const cost = bytes + BYTES_OF[makes];
     if (!isStranger) return this.#takeFrom(sender, LARGE, cost);
     const own = this.#takeFrom(sender, SMALL, cost);
     return own === 0 ? 0 : Math.min(own, this.#takeFrom(ALL_STRANGERS, LARGE, cost));

@@ -1,6 +1,6 @@
 // A validator's chain follows a change of the validator set: each height's certificate by its own set, after a restart, by sync and in a replay.
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { signEd25519 } from '../../crypto/ed25519.js';
+import { generateEd25519, signEd25519 } from '../../crypto/ed25519.js';
 import { toHex } from '../../crypto/encoding.js';
 import { headerHash } from '../../receipts/headerHash.js';
 import type { BlockHeader, SetStep } from '../../receipts/types.js';
@@ -8,6 +8,8 @@ import { changeMessage } from '../ledger/validators/changeMessage.js';
 import type { FinalisedBlock, UnsignedValidatorsChange } from '../types.js';
 import { setSteps } from './api/validatorRoutes.js';
 import { ChainState } from './chainState.js';
+import { Intake } from './intake.js';
+import { Mempool, MEMPOOL_LIMITS } from './mempool.js';
 import { replayChain } from './replayChain.js';
 import { edgeOf, verifyManifest, verifyPart, type SnapshotManifest } from './snapshot/manifest.js';
 import { temporaryDirectory } from './testing/temporaryDirectory.js';
@@ -67,6 +69,17 @@ describe('a chain whose validator set changes', () => {
     expect(await replayChain(network.genesis, blocks)).toMatchObject({ height: 8, stateRoot: again.header.stateRoot });
     await again.store.close();
     await other.store.close();
+  });
+
+  it('limits the rate of a validator that has left, and not of one that has joined', async () => {
+    const chain = await grown(temporaryDirectory());
+    onTestFinished(() => chain.store.close());
+    const keys = [five.keys[1]!.ed25519, five.keys[4]!.ed25519];
+    await addBlock(chain, keys.flatMap(({ publicKey: account }) => [testTransaction(network, 'stake.bond', { account, name: 'validator', amount: 1 }), testTransaction(network, 'account.transfer', { account, amount: 1_000 })]));
+    const intake = new Intake(chain, new Mempool(MEMPOOL_LIMITS), { append: () => Promise.resolve() } as never, { index: () => 0, privateKey: five.keys[0]!.ed25519.privateKey }, { added: () => undefined, accepted: () => undefined });
+    const opening = (operator: (typeof keys)[0]) => testTransaction({ ...network, operator }, 'stake.bond', { account: generateEd25519().publicKey, name: 'new', amount: 1 });
+    const answers = await Promise.all(keys.map((key) => intake.submit(Array.from({ length: 16 }, () => opening(key)))));
+    expect(answers.map(({ refusals }) => refusals.map(({ code }) => code))).toEqual([['RateLimited'], []]);
   });
 
   it('believes no certificate of a set whose time is not or no longer', async () => {

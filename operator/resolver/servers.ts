@@ -6,6 +6,7 @@ import { decode, encode, streamEncode, type Packet } from 'dns-packet';
 import { shareConnections } from '../../api/fairShare.js';
 import { HeldBytes } from '../../api/heldBytes.js';
 import { http, KEEP_ALIVE_MS } from '../../api/http.js';
+import { limitServer } from '../../api/limitServer.js';
 import { listen, whyNotOpened } from '../../api/listen.js';
 import { oneAtATime } from '../../api/oneAtATime.js';
 import { dnsAnswer, overUdp } from './dnsAnswer.js';
@@ -39,10 +40,11 @@ export async function startDnsServer(table: ServiceTable, host: string, port: nu
 /** Clients keep those of HTTP open. */
 const CONNECTIONS = { dns: 256, http: 4_096 };
 const IDLE_MS = 10_000;
-/** Of answers that a client does not read. */
-const UNREAD_BYTES = 1_048_576;
+const MAX_HEADER_BYTES = 8 * 1024;
+/** Of answers that a client of DNS does not read. */
+const UNREAD_BYTES = 256 * 1024;
 /** Of those of all clients of HTTP together. */
-const ALL_UNREAD_BYTES = 16 * UNREAD_BYTES;
+const ALL_UNREAD_BYTES = 16 * 1024 * 1024;
 
 /** The same over TCP, for answers that do not fit a datagram: each message after its length in two bytes (RFC 1035, 4.2.2). */
 export function startDnsTcpServer(table: ServiceTable, host: string, port: number): Promise<net.Server> {
@@ -52,11 +54,15 @@ export function startDnsTcpServer(table: ServiceTable, host: string, port: numbe
     socket.on('error', () => socket.destroy());
     socket.on('data', (data) => {
       waiting = Buffer.concat([waiting, data]);
+      const answers: Buffer[] = [];
+      let unread = socket.writableLength;
       for (let end; waiting.length >= 2 && waiting.length >= (end = 2 + waiting.readUInt16BE(0)); waiting = waiting.subarray(end)) {
         const answer = answerTo(waiting.subarray(2, end), table, streamEncode);
-        if (!answer || socket.writableLength > UNREAD_BYTES) return void socket.destroy();
-        socket.write(answer);
+        if (!answer || (unread += answer.length) > UNREAD_BYTES) return void socket.destroy();
+        answers.push(answer);
       }
+      // Each write that waits takes hundreds of bytes, also if it has few.
+      if (answers.length > 0 && !socket.write(Buffer.concat(answers))) socket.pause().once('drain', () => socket.resume());
     });
   });
   shareConnections(server, CONNECTIONS.dns);
@@ -80,7 +86,7 @@ export function startHttpServer(table: ServiceTable, host: string, port: number)
       ? send(200, resolved)
       : send(404, { error: { code: 'NotFound', message: `there is no service at ${url.slice(0, 200)}; ask for /v1/services` } });
   };
-  const server = http.createServer({ keepAliveTimeout: KEEP_ALIVE_MS }, oneAtATime(listener));
-  shareConnections(server, CONNECTIONS.http);
+  const server = http.createServer({ keepAliveTimeout: KEEP_ALIVE_MS, maxHeaderSize: MAX_HEADER_BYTES }, oneAtATime(listener, { takesBodies: false }));
+  limitServer(server, CONNECTIONS.http);
   return listen(server, { host, port, flag: '--http-port' });
 }

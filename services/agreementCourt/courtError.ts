@@ -26,7 +26,6 @@ export function courtErrorOf(error: unknown): CourtError {
   if (error instanceof CourtError) return error;
   const { type, status, message = '', code, name } = error as { type?: string; status?: number; message?: string; code?: string; name?: string };
   if (type === 'entity.too.large') return new CourtError('TooLarge', 'the body is too large; a transaction has at most 256 KiB');
-  if (type === 'entity.parse.failed') return new CourtError('BadJson', `the body is no JSON: ${message}`);
   if (type === 'encoding.unsupported' || type === 'charset.unsupported') return new CourtError('UnsupportedMediaType', message);
   if (name === 'ChainError') return new CourtError(code === 'NotFound' ? 'NotFound' : 'Unavailable', message, undefined, { cause: error });
   if (status !== undefined && status >= 400 && status < 500) return new CourtError('BadRequest', message);

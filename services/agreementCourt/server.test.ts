@@ -157,11 +157,28 @@ describe('bad input', () => {
     ['POST', '/v1/agreements', { transaction: `{"body":{"type":"agreement.deploy","payload":{"spec":{"jurisdiction":${DEEP}}}}}` }, 422, 'Refused'],
     ['POST', '/v1/agreements/verify', [], 400, 'BadRequest'],
     ['POST', '/v1/cases', { transaction: 'x'.repeat(700 * 1024) }, 413, 'TooLarge'],
+    ['POST', '/v1/cases', 'null', 400, 'BadRequest'],
+    ['POST', '/v1/agreements/verify', '7', 400, 'BadRequest'],
   ])('%s %s is answered', async (method, path, body, status, code) => expect(await ask(method, path, body)).toMatchObject({ status, body: { error: { code } } }));
 
   it('that is compressed is refused: it could be a thousand times as large here', async () => {
     const headers = { 'content-type': 'application/json', 'content-encoding': 'gzip' };
     expect((await fetch(`${base}/v1/cases`, { method: 'POST', headers, body: gzipSync('{}') })).status).toBe(415);
+  });
+
+  it('with a body waits for validators with only so many others', async () => {
+    const ends: (() => void)[] = [];
+    const waiting = vi.spyOn(context, 'post').mockImplementation(() => new Promise((resolve) => ends.push(() => resolve({ status: 202, body: {} }))));
+    const other = await serve(courtApplication(context, (error) => reported.push(error)), '127.0.0.1', 0);
+    const open = async () => (await fetch(`http://127.0.0.1:${(other.address() as AddressInfo).port}/v1/cases`, { method: 'POST', body: JSON.stringify(signed('case.open')) })).status;
+    const first = Array.from({ length: 64 }, open);
+    await vi.waitFor(() => expect(ends).toHaveLength(64 * context.endpoints.length), 10_000);
+    expect(await open()).toBe(503);
+    waiting.mockResolvedValue({ status: 202, body: {} });
+    for (const end of ends) end();
+    expect(new Set([...(await Promise.all(first)), await open()])).toEqual(new Set([202]));
+    waiting.mockRestore();
+    other.close().closeAllConnections();
   });
 
   it('that does not end costs so much memory in all, and then the oldest is cut off', async () => {

@@ -1,7 +1,7 @@
 // The court's HTTP server: the routes' table on express, its OpenAPI document, and every error mapped in one place.
 import type { Server } from 'node:http';
 import express, { type Express, type NextFunction, type Request, type Response } from 'express';
-import { shareConnections } from '../../api/fairShare.js';
+import { limitServer } from '../../api/limitServer.js';
 import { http, KEEP_ALIVE_MS } from '../../api/http.js';
 import { HeldBytes } from '../../api/heldBytes.js';
 import { listen } from '../../api/listen.js';
@@ -11,6 +11,8 @@ import { courtRoutes, type CourtContext, type CourtRoute } from './routes.js';
 
 const MAX_BODY_BYTES = 600 * 1024;
 const MAX_CONNECTIONS = 1_024;
+/** Each is kept until validators answer, also when its client has gone. */
+const MOST_BODIES = 64;
 
 /** `report` gets what nobody foresaw. */
 export function courtApplication(context: CourtContext, report: (error: unknown) => void, held = new HeldBytes()): Express {
@@ -19,12 +21,19 @@ export function courtApplication(context: CourtContext, report: (error: unknown)
   app.disable('x-powered-by');
   app.use(held.addBody);
   // Everything here takes JSON, whatever a client calls it.
-  app.use(express.json({ limit: MAX_BODY_BYTES, strict: true, type: () => true, inflate: false }));
+  app.use(express.text({ limit: MAX_BODY_BYTES, type: ({ method }) => method === 'POST', inflate: false }));
+  let bodies = 0;
+  const counted = async (route: CourtRoute, request: Request, response: Response): Promise<void> => {
+    if (route.method !== 'post') return answer(route, request, response);
+    if (bodies >= MOST_BODIES) throw new CourtError('Unavailable', 'too many requests are under way; try again in a moment');
+    bodies += 1;
+    await answer(route, request, response).finally(() => (bodies -= 1));
+  };
   app.get('/healthz', (_request, response) => void response.json({}));
   app.get('/readyz', (_request, response) => void response.status(context.ready() ? 200 : 503).json({}));
   app.get('/openapi.json', (_request, response) => void response.json(openApi(routes)));
   for (const route of routes) {
-    app[route.method](expressPath(route.path), (request, response, next) => void answer(route, request, response).then(() => held.add(response, response.writableLength)).catch(next));
+    app[route.method](expressPath(route.path), (request, response, next) => void counted(route, request, response).then(() => held.add(response, response.writableLength)).catch(next));
   }
   for (const path of new Set(routes.map((route) => route.path))) {
     const allowed = routes.filter((route) => route.path === path).map(({ method }) => method.toUpperCase());
@@ -44,12 +53,21 @@ export function courtApplication(context: CourtContext, report: (error: unknown)
   return app;
 }
 
+/** Not to be kept while anything is awaited: it can take thirty times its length. Throws CourtError 'BadJson'. */
+function parsed(text: unknown): unknown {
+  try {
+    return typeof text === 'string' && text !== '' ? JSON.parse(text) : {};
+  } catch (cause) {
+    throw new CourtError('BadJson', `the body is no JSON: ${(cause as Error).message}`, undefined, { cause });
+  }
+}
+
 const expressPath = (path: string) => path.replace(/\{(\w+)\}/g, ':$1');
 
 async function answer(route: CourtRoute, request: Request, response: Response): Promise<void> {
   const unknown = Object.keys(request.query).find((name) => !(route.query ?? []).includes(name));
   if (unknown !== undefined) throw new CourtError('BadRequest', `unknown parameter "${unknown.slice(0, 80)}"; there are ${(route.query ?? []).join(', ') || 'none here'}`, 'query');
-  const result: unknown = await route.handle({ path: request.params as Record<string, string>, query: request.query, body: request.body as unknown });
+  const result: unknown = await route.handle({ path: request.params as Record<string, string>, query: request.query, body: parsed(request.body) });
   response.status(route.status ?? 200).json(result);
 }
 
@@ -70,6 +88,6 @@ function openApi(routes: CourtRoute[]): object {
 /** Rejects with CourtError 'Unavailable' naming the port when it cannot be opened. */
 export function serve(app: Express, host: string, port: number): Promise<Server> {
   const server = http.createServer({ headersTimeout: 10_000, requestTimeout: 30_000, keepAliveTimeout: KEEP_ALIVE_MS }, oneAtATime(app));
-  shareConnections(server, MAX_CONNECTIONS);
+  limitServer(server, MAX_CONNECTIONS);
   return listen(server, { host, port, flag: '--court-api-port' }, (message, options) => new CourtError('Unavailable', message, 'court-api-port', options));
 }

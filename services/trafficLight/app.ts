@@ -11,6 +11,10 @@ import { readRequest, type Asked } from './readRequest.js';
 
 export const MAX_BODY_BYTES = 1_048_576;
 const TURN_MS = 5;
+/** Each takes some 5 KB until the validators have it. */
+const MOST_UNDER_WAY = 16 * MAX_BATCH;
+
+class Busy extends Error {}
 
 export interface AppParts {
   now(): number;
@@ -36,6 +40,7 @@ const UNREADABLE: Readonly<Record<number, Fault>> = {
 
 function faultOf(error: unknown): Fault {
   if (error instanceof ShapeError) return { status: 422, code: 'InvalidRequest', message: error.message };
+  if (error instanceof Busy) return { status: 503, code: 'Busy', message: 'not decided, because too many decisions are under way; try again in a moment' };
   if (error instanceof ChainError) return { status: 503, code: error.details.refusal?.code ?? error.code, message: `not decided, because the decision could not be recorded: ${error.message}; try again when the validators answer` };
   if (error instanceof StalePolicies) return { status: 503, code: error.code, message: `not decided, because ${error.message}` };
   const status = (error as { status?: unknown } | null)?.status;
@@ -63,18 +68,30 @@ async function inTurns(asked: readonly Asked[], decide: AppParts['decide']): Pro
   return Promise.all(decisions);
 }
 
+/** Decides all, or throws Busy and decides none. Each counts until it is over, also if its client has gone. */
+function bounded(decide: AppParts['decide']): (asked: readonly Asked[]) => Promise<Decision[]> {
+  let underWay = 0;
+  return (asked) => {
+    // Batches leave room for single ones.
+    if (underWay + 2 * asked.length > MOST_UNDER_WAY) throw new Busy();
+    underWay += asked.length;
+    return inTurns(asked, (one) => decide(one).finally(() => (underWay -= 1)));
+  };
+}
+
 export function createApp({ now, decide, ready, status, metrics, failed, held = new HeldBytes() }: AppParts): Express {
   const app = express().disable('x-powered-by');
   const json = express.json({ limit: MAX_BODY_BYTES, type: () => true, inflate: false });
   const only = (method: string): RequestHandler => (request, response) =>
     void response.status(405).set('allow', method).json({ error: { code: 'MethodNotAllowed', message: `use ${method} on ${request.path}` } });
+  const decideAll = bounded(decide);
 
   app.use(held.addBody);
-  app.post('/v1/decisions', json, async ({ body }, response) => void response.json(await decide(readRequest(body, now()))));
+  app.post('/v1/decisions', json, async ({ body }, response) => void response.json((await decideAll([readRequest(body, now())]))[0]));
   app.post('/v1/decisions/batch', json, async ({ body }, response) => {
     // All are read before the first is decided: a batch with a fault leaves no record.
     const asked = flowsOf(body).map((flow, index) => readRequest(flow, now(), `$.flows[${index}]`));
-    response.json({ decisions: await inTurns(asked, decide) });
+    response.json({ decisions: await decideAll(asked) });
   });
   for (const path of ['/v1/decisions', '/v1/decisions/batch']) app.all(path, only('POST'));
   app.get('/v1/status', async (_request, response) => void response.json(await status()));
@@ -87,7 +104,7 @@ export function createApp({ now, decide, ready, status, metrics, failed, held = 
   const onError: ErrorRequestHandler = (error: unknown, _request, response, _next) => {
     const { status: code, ...fault } = faultOf(error);
     metrics.refused.inc({ code: fault.code });
-    if (code >= 500) failed(error);
+    if (code >= 500 && !(error instanceof Busy)) failed(error);
     response.status(code).json({ error: fault });
   };
   app.use(onError);

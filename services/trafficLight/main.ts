@@ -2,7 +2,7 @@
 // The traffic light: wires chain, decisions and HTTP together (the plan: traffic-light start).
 import { CommanderError } from 'commander';
 import winston from 'winston';
-import { shareConnections } from '../../api/fairShare.js';
+import { limitServer } from '../../api/limitServer.js';
 import { http, KEEP_ALIVE_MS } from '../../api/http.js';
 import { listen } from '../../api/listen.js';
 import { oneAtATime } from '../../api/oneAtATime.js';
@@ -65,7 +65,7 @@ async function run(config: TrafficLightConfig): Promise<void> {
     failed: (error) => void logger.error('no decision', { code: error instanceof ChainError || error instanceof StalePolicies ? error.code : 'InternalError', reason: reasonOf(error) }),
   });
   const server = http.createServer(LIMITS, oneAtATime(app));
-  shareConnections(server, MAX_CONNECTIONS);
+  limitServer(server, MAX_CONNECTIONS);
   await listen(server, { host: config.host, port: config.dashboardPort, flag: '--dashboard-port' });
 
   const stopping = new AbortController();

@@ -1,7 +1,7 @@
 // The validator's HTTP API: the routes' table on express, with limits, and errors mapped in one place.
 import type { RequestListener, Server } from 'node:http';
 import express, { type ErrorRequestHandler, type Express, type RequestHandler } from 'express';
-import { shareConnections } from '../../../api/fairShare.js';
+import { limitServer } from '../../../api/limitServer.js';
 import { http, KEEP_ALIVE_MS } from '../../../api/http.js';
 import { HeldBytes } from '../../../api/heldBytes.js';
 import { oneAtATime } from '../../../api/oneAtATime.js';
@@ -118,7 +118,7 @@ function answerError(context: ApiContext): ErrorRequestHandler {
 export async function listen(listener: RequestListener, at: Port): Promise<Server> {
   const timeouts = { headersTimeout: HEADERS_TIMEOUT_MS, requestTimeout: REQUEST_TIMEOUT_MS, keepAliveTimeout: KEEP_ALIVE_MS };
   const server = http.createServer({ ...timeouts, connectionsCheckingInterval: CHECK_TIMEOUTS_EVERY_MS }, listener);
-  shareConnections(server, MAX_CONNECTIONS);
+  limitServer(server, MAX_CONNECTIONS);
   return openPort(server, at);
 }
 
