@@ -1,6 +1,6 @@
 // The HTTPS server: two paths that take an AdmissionReview, and limits that no input gets past.
 import https from 'node:https';
-import express, { type ErrorRequestHandler, type Express, type Request, type RequestHandler, type Response } from 'express';
+import express, { type ErrorRequestHandler, type Express, type RequestHandler, type Response } from 'express';
 import { limitServer } from '../api/limitServer.js';
 import { KEEP_ALIVE_MS } from '../api/http.js';
 import { oneAtATime } from '../api/oneAtATime.js';
@@ -46,27 +46,25 @@ const refuseBody: ErrorRequestHandler = (error: { status?: number; message?: str
   });
 };
 
-type Handler = (incoming: Request, response: Response) => Promise<void>;
+type Handler = (body: unknown, response: Response) => Promise<void>;
 
-/** Until its turn a body is bytes, outside the heap; of who has gone by then, nothing. */
+/** Until its turn a body is bytes, outside the heap; of who has gone by then, nothing. Parsed, it is not left on the request, which outlives its turn. */
 function parsing(inTurn: ReturnType<typeof heavyBodies>, handle: Handler): RequestHandler {
   return (incoming, response) => {
-    if (!(incoming.body as Buffer | undefined)?.length) return handle(incoming, response);
+    if (!(incoming.body as Buffer | undefined)?.length) return handle(undefined, response);
     response.once('close', () => (incoming.body = undefined));
     return inTurn(incoming.body as Buffer, async () => {
-      if (incoming.body === undefined) return;
-      incoming.body = parseAnswer(String(incoming.body), MAX_VALUES);
-      await handle(incoming, response);
+      if (incoming.body !== undefined) await handle(parseAnswer(String(incoming.body), MAX_VALUES), response);
     });
   };
 }
 
 function handler(answer: Answer, metrics: Metrics, logger: Logger): Handler {
-  return async (incoming, response) => {
+  return async (body, response) => {
     const began = process.hrtime.bigint();
     let request: AdmissionRequest;
     try {
-      request = readReview(incoming.body);
+      request = readReview(body);
     } catch (error) {
       metrics.malformed.inc();
       const message = error instanceof ReviewError ? error.message : 'unreadable AdmissionReview';
