@@ -73,6 +73,20 @@ it('lets only so many wait on all connections together, and has room again when 
   expect(asking(200).destroyed).toBe(false);
 });
 
+it.each([
+  ['closes', 'GET / HTTP/1.1\r\n\r\n', 0],
+  ['goes on', 'GET / HTTP/1.1\r\nhost: a\r\nexpect: more\r\n\r\n', 1],
+])('begins only what it will hear the end of, behind a request that Node refuses itself and then %s', async (_name, first, count) => {
+  const heard = { begun: 0, closed: 0 };
+  const server = createServer(oneAtATime((_request, response) => void ((heard.begun += 1), response.once('close', () => (heard.closed += 1)).end())));
+  onTestFinished(() => void server.close());
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const socket = net.connect((server.address() as AddressInfo).port, '127.0.0.1');
+  socket.write(`${first}GET / HTTP/1.1\r\nhost: a\r\nconnection: close\r\n\r\n`);
+  await once(socket.resume(), 'close');
+  expect(heard).toEqual({ begun: count, closed: count });
+});
+
 describe('a body', () => {
   /** In chunks of a size (RFC 9112, 7.1). */
   const post = (length: number, size: number) =>

@@ -37,7 +37,8 @@ export function oneAtATime(listener: RequestListener, { takesBodies = true } = {
       waiting -= 1;
       setImmediate(() => socket.destroyed || queue[0]!());
     };
-    const begin = () => listener(request, response.once('close', goOn));
+    // Behind an answer that Node gave by itself it may never get the connection, and would then not close either.
+    const begin = (): void => void (response.socket ? listener(request, response.once('close', goOn)) : response.once('socket', () => setImmediate(() => socket.destroyed || begin())));
     if (queue.push(begin) === 1) begin();
     else waiting += 1;
   };

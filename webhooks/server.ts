@@ -9,18 +9,13 @@ import { isPersonalName } from '../receipts/personalCommitment.js';
 import { cutText } from '../receipts/write/buildStatement.js';
 import { ReviewError, readReview, writeReview, type AdmissionRequest } from './admission/review.js';
 import type { Answered } from './answer.js';
-import { heavyBodies } from './heavyBodies.js';
-import { largeBodies } from './largeBodies.js';
+import { inRooms } from './inRooms.js';
 import type { Logger } from './logger.js';
 import type { Metrics } from './metrics.js';
 import { registrationFor } from './registry.js';
 
 /** What etcd stores at most (1.5 MiB), each character escaped as six, before a change and after it. About what is larger nobody could be asked, and where nobody is held up it would pass without a receipt. */
 export const MAX_BODY_BYTES = 20 * 1024 * 1024;
-/** Most pods are a tenth of it. */
-const SMALL_BODY_BYTES = 128 * 1024;
-/** Parsed, they can take thirty times as much. One that is larger is in work alone. */
-const LARGE_BODIES_BYTES = 4 * 1024 * 1024;
 /** In what etcd stores, a value takes two bytes at least. */
 const MAX_VALUES = 2_000_000;
 const HEADERS_TIMEOUT_MS = 5_000;
@@ -48,14 +43,19 @@ const refuseBody: ErrorRequestHandler = (error: { status?: number; message?: str
 
 type Handler = (body: unknown, response: Response) => Promise<void>;
 
-/** Until its turn a body is bytes, outside the heap; of who has gone by then, nothing. Parsed, it is not left on the request, which outlives its turn. */
-function parsing(inTurn: ReturnType<typeof heavyBodies>, handle: Handler): RequestHandler {
+const raw = express.raw({ limit: MAX_BODY_BYTES, type: () => true, inflate: false });
+
+/** What is parsed is not left on the request, which outlives its turn. */
+function parsing(inRoom: ReturnType<typeof inRooms>, handle: Handler): RequestHandler {
   return (incoming, response) => {
-    if (!(incoming.body as Buffer | undefined)?.length) return handle(undefined, response);
-    response.once('close', () => (incoming.body = undefined));
-    return inTurn(incoming.body as Buffer, async () => {
-      if (incoming.body !== undefined) await handle(parseAnswer(String(incoming.body), MAX_VALUES), response);
-    });
+    const length = incoming.headers['content-length'];
+    const read = () =>
+      new Promise<Buffer | undefined>((resolve, reject) => {
+        response.once('close', () => resolve(undefined));
+        raw(incoming, response, (error?: Error) => (error ? reject(error) : resolve(incoming.body as Buffer | undefined)));
+      });
+    const work = async (body: Buffer | undefined) => (response.destroyed ? undefined : handle(body?.length ? parseAnswer(String(body), MAX_VALUES) : undefined, response));
+    return inRoom({ length: length === undefined ? undefined : Number(length), asker: response, read, work });
   };
 }
 
@@ -102,10 +102,9 @@ function handler(answer: Answer, metrics: Metrics, logger: Logger): Handler {
 
 export function createApp(answers: { validate: Answer; mutate: Answer }, metrics: Metrics, logger: Logger): Express {
   const app = express().disable('x-powered-by').disable('etag');
-  const inTurn = heavyBodies(SMALL_BODY_BYTES);
-  const reading = [largeBodies({ small: SMALL_BODY_BYTES, together: LARGE_BODIES_BYTES }), express.raw({ limit: MAX_BODY_BYTES, type: () => true, inflate: false })];
+  const inRoom = inRooms();
   for (const name of ['validate', 'mutate'] as const) {
-    app.post(PATHS[name], reading, parsing(inTurn, handler(answers[name], metrics, logger)));
+    app.post(PATHS[name], parsing(inRoom, handler(answers[name], metrics, logger)));
     app.all(
       PATHS[name],
       (_request, response) => void response.status(405).json({ error: { code: 'MethodNotAllowed', message: 'use POST with an AdmissionReview' } }),

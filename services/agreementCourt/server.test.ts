@@ -170,9 +170,9 @@ describe('bad input', () => {
     const ends: (() => void)[] = [];
     const waiting = vi.spyOn(context, 'post').mockImplementation(() => new Promise((resolve) => ends.push(() => resolve({ status: 202, body: {} }))));
     const other = await serve(courtApplication(context, (error) => reported.push(error)), '127.0.0.1', 0);
-    const open = async () => (await fetch(`http://127.0.0.1:${(other.address() as AddressInfo).port}/v1/cases`, { method: 'POST', body: JSON.stringify(signed('case.open')) })).status;
-    const first = Array.from({ length: 64 }, open);
-    await vi.waitFor(() => expect(ends).toHaveLength(64 * context.endpoints.length), 10_000);
+    const open = async () => (await fetch(`http://127.0.0.1:${(other.address() as AddressInfo).port}/v1/cases`, { method: 'POST', body: JSON.stringify(signed('case.open')).padEnd(480 * 1024) })).status;
+    const first = Array.from({ length: 32 }, open);
+    await vi.waitFor(() => expect(ends).toHaveLength(32 * context.endpoints.length), 10_000);
     expect(await open()).toBe(503);
     waiting.mockResolvedValue({ status: 202, body: {} });
     for (const end of ends) end();

@@ -6,13 +6,14 @@ import { http, KEEP_ALIVE_MS } from '../../api/http.js';
 import { HeldBytes } from '../../api/heldBytes.js';
 import { listen } from '../../api/listen.js';
 import { oneAtATime } from '../../api/oneAtATime.js';
+import { SharedBudget } from '../../api/sharedBudget.js';
 import { CourtError, courtErrorOf } from './courtError.js';
 import { courtRoutes, type CourtContext, type CourtRoute } from './routes.js';
 
 const MAX_BODY_BYTES = 600 * 1024;
 const MAX_CONNECTIONS = 1_024;
-/** Each is kept until validators answer, also when its client has gone. */
-const MOST_BODIES = 64;
+/** A request is kept until validators answer, also when its client has gone. */
+const UNDER_WAY = { bytes: 32 * 1024 * 1024, besideEach: 32 * 1024 };
 
 /** `report` gets what nobody foresaw. */
 export function courtApplication(context: CourtContext, report: (error: unknown) => void, held = new HeldBytes()): Express {
@@ -22,13 +23,10 @@ export function courtApplication(context: CourtContext, report: (error: unknown)
   app.use(held.addBody);
   // Everything here takes JSON, whatever a client calls it.
   app.use(express.text({ limit: MAX_BODY_BYTES, type: ({ method }) => method === 'POST', inflate: false }));
-  let bodies = 0;
-  const counted = async (route: CourtRoute, request: Request, response: Response): Promise<void> => {
-    if (route.method !== 'post') return answer(route, request, response);
-    if (bodies >= MOST_BODIES) throw new CourtError('Unavailable', 'too many requests are under way; try again in a moment');
-    bodies += 1;
-    await answer(route, request, response).finally(() => (bodies -= 1));
-  };
+  const underWay = new SharedBudget(UNDER_WAY.bytes);
+  const counted = (route: CourtRoute, request: Request, response: Response): Promise<void> =>
+    underWay.during(request.socket.remoteAddress ?? '', UNDER_WAY.besideEach + ((request.body as string | undefined)?.length ?? 0), () => answer(route, request, response)) ??
+    Promise.reject(new CourtError('Unavailable', 'too many requests are under way; try again in a moment'));
   app.get('/healthz', (_request, response) => void response.json({}));
   app.get('/readyz', (_request, response) => void response.status(context.ready() ? 200 : 503).json({}));
   app.get('/openapi.json', (_request, response) => void response.json(openApi(routes)));

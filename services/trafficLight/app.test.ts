@@ -191,15 +191,14 @@ describe('POST /v1/decisions', () => {
   });
 });
 
-it('has only so many decisions under way, keeps room for single ones, and takes batches again when they are over', async () => {
+it('has only so many decisions of an address under way, and takes batches again when they are over', async () => {
   const ends: (() => void)[] = [];
   const waiting = vi.spyOn(client, 'submit').mockImplementation(() => new Promise((resolve) => ends.push(() => resolve({ receiptId: '', acknowledgements: [] } as never))));
   onTestFinished(() => waiting.mockRestore());
   const batch = () => post({ flows: Array<object>(MAX_BATCH).fill(flow) }, '/v1/decisions/batch');
-  const first = Array.from({ length: 15 }, batch);
-  await vi.waitFor(() => expect(ends).toHaveLength(15 * MAX_BATCH), 20_000);
+  const first = Array.from({ length: 16 }, batch);
+  await vi.waitFor(() => expect(ends).toHaveLength(16 * MAX_BATCH), 20_000);
   expect(await batch()).toMatchObject({ status: 503, body: { error: { code: 'Busy' } } });
-  expect((await post({ ...flow, record: false })).status).toBe(200);
   waiting.mockRestore();
   for (const end of ends) end();
   expect(new Set([...(await Promise.all(first)), await batch()].map(({ status }) => status))).toEqual(new Set([200]));

@@ -1,7 +1,9 @@
 // The decision API over HTTP: POST /v1/decisions and /v1/decisions/batch; whatever is sent, the answer is a decision or an error that names its fault.
+import type { Socket } from 'node:net';
 import { setImmediate } from 'node:timers/promises';
 import express, { type ErrorRequestHandler, type Express, type RequestHandler } from 'express';
 import { HeldBytes } from '../../api/heldBytes.js';
+import { SharedBudget } from '../../api/sharedBudget.js';
 import { ChainError } from '../../chain/client/chainError.js';
 import { ShapeError } from '../../receipts/shape.js';
 import { StalePolicies, type Decision } from './decide.js';
@@ -11,8 +13,8 @@ import { readRequest, type Asked } from './readRequest.js';
 
 export const MAX_BODY_BYTES = 1_048_576;
 const TURN_MS = 5;
-/** Each takes some 5 KB until the validators have it. */
-const MOST_UNDER_WAY = 16 * MAX_BATCH;
+/** Decisions, of which one address can have half. Each takes some 5 KB until the validators have it, also if its client has gone. */
+const MOST_UNDER_WAY = 32 * MAX_BATCH;
 
 class Busy extends Error {}
 
@@ -65,18 +67,8 @@ async function inTurns(asked: readonly Asked[], decide: AppParts['decide']): Pro
     decision.catch(() => undefined);
     decisions.push(decision);
   }
+  await Promise.allSettled(decisions);
   return Promise.all(decisions);
-}
-
-/** Decides all, or throws Busy and decides none. Each counts until it is over, also if its client has gone. */
-function bounded(decide: AppParts['decide']): (asked: readonly Asked[]) => Promise<Decision[]> {
-  let underWay = 0;
-  return (asked) => {
-    // Batches leave room for single ones.
-    if (underWay + 2 * asked.length > MOST_UNDER_WAY) throw new Busy();
-    underWay += asked.length;
-    return inTurns(asked, (one) => decide(one).finally(() => (underWay -= 1)));
-  };
 }
 
 export function createApp({ now, decide, ready, status, metrics, failed, held = new HeldBytes() }: AppParts): Express {
@@ -84,14 +76,15 @@ export function createApp({ now, decide, ready, status, metrics, failed, held = 
   const json = express.json({ limit: MAX_BODY_BYTES, type: () => true, inflate: false });
   const only = (method: string): RequestHandler => (request, response) =>
     void response.status(405).set('allow', method).json({ error: { code: 'MethodNotAllowed', message: `use ${method} on ${request.path}` } });
-  const decideAll = bounded(decide);
+  const underWay = new SharedBudget(MOST_UNDER_WAY);
+  const decideAll = ({ remoteAddress = '' }: Socket, asked: readonly Asked[]) => underWay.during(remoteAddress, asked.length, () => inTurns(asked, decide)) ?? Promise.reject(new Busy());
 
   app.use(held.addBody);
-  app.post('/v1/decisions', json, async ({ body }, response) => void response.json((await decideAll([readRequest(body, now())]))[0]));
-  app.post('/v1/decisions/batch', json, async ({ body }, response) => {
+  app.post('/v1/decisions', json, async ({ body, socket }, response) => void response.json((await decideAll(socket, [readRequest(body, now())]))[0]));
+  app.post('/v1/decisions/batch', json, async ({ body, socket }, response) => {
     // All are read before the first is decided: a batch with a fault leaves no record.
     const asked = flowsOf(body).map((flow, index) => readRequest(flow, now(), `$.flows[${index}]`));
-    response.json({ decisions: await decideAll(asked) });
+    response.json({ decisions: await decideAll(socket, asked) });
   });
   for (const path of ['/v1/decisions', '/v1/decisions/batch']) app.all(path, only('POST'));
   app.get('/v1/status', async (_request, response) => void response.json(await status()));
