@@ -1,6 +1,7 @@
 // The HTTPS port takes AdmissionReviews and nothing else: whatever else comes gets a 4xx or a closed connection, and the server goes on.
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
+import type { ServerResponse } from 'node:http';
 import https from 'node:https';
 import { connect, type AddressInfo } from 'node:net';
 import os from 'node:os';
@@ -103,6 +104,24 @@ describe('the HTTPS port', () => {
     await once(plain, 'listening');
     const { headers } = await fetch(`http://127.0.0.1:${(plain.address() as AddressInfo).port}/validate`, { method: 'POST', body: review });
     expect(headers.get('connection')).toBe(connection);
+  });
+
+  it('holds only so much of answers that are not read, and nothing of their requests', async () => {
+    const plain = createApp(answers, createMetrics(), logger).listen(0, '127.0.0.1');
+    onTestFinished(() => plain.close().closeAllConnections());
+    await once(plain, 'listening');
+    const body = review.replace('u1', 'u'.repeat(19_000_000));
+    const unread = async () => {
+      const asked = once(plain, 'request') as Promise<[{ body?: unknown }, ServerResponse]>;
+      const socket = connect((plain.address() as AddressInfo).port, '127.0.0.1').on('error', () => undefined);
+      onTestFinished(() => void socket.destroy());
+      socket.write(`POST /validate HTTP/1.1\r\nhost: a\r\ncontent-length: ${body.length}\r\n\r\n${body}`);
+      const [request, response] = await asked;
+      await vi.waitFor(() => expect(response.writableEnded).toBe(true), 15_000);
+      return { request, response };
+    };
+    const both = [await unread(), await unread()];
+    expect(both.map(({ request, response }) => [request.body, response.destroyed])).toEqual([[undefined, true], [undefined, false]]);
   });
 
   it.each(['/validate', '/mutate'])('%s keeps no name that the caller made up, in metrics, and only its beginning in the log', async (where) => {

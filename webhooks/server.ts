@@ -1,7 +1,8 @@
 // The HTTPS server: two paths that take an AdmissionReview, and limits that no input gets past.
 import https from 'node:https';
-import express, { type ErrorRequestHandler, type Express, type RequestHandler, type Response } from 'express';
+import express, { type ErrorRequestHandler, type Express, type Request, type RequestHandler, type Response } from 'express';
 import { limitServer } from '../api/limitServer.js';
+import { HeldBytes } from '../api/heldBytes.js';
 import { KEEP_ALIVE_MS } from '../api/http.js';
 import { oneAtATime } from '../api/oneAtATime.js';
 import { parseAnswer } from '../api/parseAnswer.js';
@@ -18,6 +19,8 @@ import { registrationFor } from './registry.js';
 export const MAX_BODY_BYTES = 20 * 1024 * 1024;
 /** In what etcd stores, a value takes two bytes at least. */
 const MAX_VALUES = 2_000_000;
+/** Of all answers that are not taken yet: one can quote its request. */
+const UNREAD_BYTES = 32 * 1024 * 1024;
 const HEADERS_TIMEOUT_MS = 5_000;
 const REQUEST_TIMEOUT_MS = 10_000;
 /** Node looks for requests that take too long only so often. */
@@ -45,17 +48,27 @@ type Handler = (body: unknown, response: Response) => Promise<void>;
 
 const raw = express.raw({ limit: MAX_BODY_BYTES, type: () => true, inflate: false });
 
-/** What is parsed is not left on the request, which outlives its turn. */
-function parsing(inRoom: ReturnType<typeof inRooms>, handle: Handler): RequestHandler {
+/** Undefined where there is none, or its client has gone. Nothing of it is left on the request, which lives until its answer is taken. */
+function bodyOf(incoming: Request, response: Response): Promise<Buffer | undefined> {
+  return new Promise((resolve, reject) => {
+    const end = (error?: Error) => {
+      const body = incoming.body as Buffer | undefined;
+      incoming.body = undefined;
+      response.off('close', end);
+      return error ? reject(error) : resolve(body);
+    };
+    raw(incoming, response.once('close', end), end);
+  });
+}
+
+function parsing(inRoom: ReturnType<typeof inRooms>, unread: HeldBytes, handle: Handler): RequestHandler {
   return (incoming, response) => {
     const length = incoming.headers['content-length'];
-    const read = () =>
-      new Promise<Buffer | undefined>((resolve, reject) => {
-        response.once('close', () => resolve(undefined));
-        raw(incoming, response, (error?: Error) => (error ? reject(error) : resolve(incoming.body as Buffer | undefined)));
-      });
-    const work = async (body: Buffer | undefined) => (response.destroyed ? undefined : handle(body?.length ? parseAnswer(String(body), MAX_VALUES) : undefined, response));
-    return inRoom({ length: length === undefined ? undefined : Number(length), asker: response, read, work });
+    const work = async (body: Buffer | undefined) => {
+      if (!response.destroyed) await handle(body?.length ? parseAnswer(String(body), MAX_VALUES) : undefined, response);
+      unread.add(response, response.writableLength);
+    };
+    return inRoom({ length: length === undefined ? undefined : Number(length), asker: response, read: () => bodyOf(incoming, response), work });
   };
 }
 
@@ -102,9 +115,9 @@ function handler(answer: Answer, metrics: Metrics, logger: Logger): Handler {
 
 export function createApp(answers: { validate: Answer; mutate: Answer }, metrics: Metrics, logger: Logger): Express {
   const app = express().disable('x-powered-by').disable('etag');
-  const inRoom = inRooms();
+  const [inRoom, unread] = [inRooms(), new HeldBytes(UNREAD_BYTES)];
   for (const name of ['validate', 'mutate'] as const) {
-    app.post(PATHS[name], parsing(inRoom, handler(answers[name], metrics, logger)));
+    app.post(PATHS[name], parsing(inRoom, unread, handler(answers[name], metrics, logger)));
     app.all(
       PATHS[name],
       (_request, response) => void response.status(405).json({ error: { code: 'MethodNotAllowed', message: 'use POST with an AdmissionReview' } }),
