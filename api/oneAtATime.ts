@@ -24,13 +24,17 @@ export function oneAtATime(listener: RequestListener, { takesBodies = true } = {
     socket.once('close', () => (waiting -= queue.splice(0).slice(1).length));
     return queue;
   };
+  const mostAhead = (withBody: boolean): number => {
+    if (withBody) return takesBodies ? 1 : 0;
+    return waiting < MAX_AHEAD_OF_ALL ? MAX_AHEAD : 1;
+  };
   return (request, response) => {
     const { socket } = request;
     const queue = queues.get(socket) ?? newQueue(socket);
-    const mostAhead = hasBody(request) ? Number(takesBodies) : waiting < MAX_AHEAD_OF_ALL ? MAX_AHEAD : 1;
+    const withBody = hasBody(request);
     // A header that was dropped may have been the one that tells of a body.
-    if (socket.destroyed || queue.length > mostAhead || request.rawHeaders.length >= 2 * MOST_HEADERS) return void socket.destroy();
-    if (hasBody(request)) cutOffIfTooFine(request);
+    if (socket.destroyed || queue.length > mostAhead(withBody) || request.rawHeaders.length >= 2 * MOST_HEADERS) return void socket.destroy();
+    if (withBody) cutOffIfTooFine(request);
     const goOn = () => {
       queue.shift();
       if (queue.length === 0) return;

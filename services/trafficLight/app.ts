@@ -13,7 +13,7 @@ import { readRequest, type Asked } from './readRequest.js';
 
 export const MAX_BODY_BYTES = 1_048_576;
 const TURN_MS = 5;
-/** Decisions, of which one address can have half. Each takes some 5 KB until the validators have it, also if its client has gone. */
+/** Decisions, of which one address can have half. Each takes kilobytes until the validators have it, also if its client has gone. */
 const MOST_UNDER_WAY = 32 * MAX_BATCH;
 
 class Busy extends Error {}

@@ -89,7 +89,8 @@ function remove({ payload: { serviceId, endpointUrl }, body: { sender }, roles, 
 /** Whether the decision went with the last endpoint; since version 2. Each operator and resolver that starts reads all decisions. */
 function forgetUnserved(state: Overlay, { height }: BlockContext, serviceId: string): boolean {
   const key = stateKeys.balancing(serviceId);
-  if (protocolAt(state, height) < 2 || endpointsOf(state, serviceId).length > 0 || state.get(key) === undefined) return false;
+  const [another] = state.list(stateKeys.endpoints(serviceId));
+  if (another || protocolAt(state, height) < 2 || state.get(key) === undefined) return false;
   state.remove(key);
   return true;
 }

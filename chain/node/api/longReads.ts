@@ -5,7 +5,7 @@ import { Gate } from '../../../api/gate.js';
 import { ApiError } from './apiError.js';
 
 const SLICE_MS = 5;
-/** Each holds in memory what it has gathered, up to 12 MiB. One that is small no longer waits for a place among the large ones, for which addresses take turns. */
+/** Each holds in memory what it has gathered, up to 12 MiB. One that outgrows SMALL_BYTES waits for a place among the large ones, for which addresses take turns. */
 const MOST = { readers: 16, large: 3 };
 const SMALL_BYTES = 2 ** 20;
 
