@@ -1,5 +1,6 @@
 // Decides whether the chain is halted and who is missing: pure, asked once a second and by the API.
 import type { Halt } from './api/context.js';
+import type { Moment } from './moment.js';
 
 export interface Heard {
   index: number;
@@ -10,10 +11,9 @@ export interface Heard {
   since: number;
 }
 export interface HaltInput {
-  now: number;
   blockTimeMs: number;
   /** When the head was committed here, or this validator started, whichever is later. */
-  lastProgressAt: number;
+  progress: Pick<Moment, 'at' | 'agoMs'>;
   /** For so long blocks may be held back on their way here. */
   holdMs?: number | undefined;
   peers: Heard[];
@@ -27,11 +27,11 @@ export function patienceMs(blockTimeMs: number): number {
 }
 
 /** `missing` are those without a link, each since it was heard last. */
-export function haltOf({ now, blockTimeMs, lastProgressAt, holdMs = 0, peers }: HaltInput): Halt | null {
-  if (now - lastProgressAt <= patienceMs(blockTimeMs) + holdMs) return null;
+export function haltOf({ blockTimeMs, progress, holdMs = 0, peers }: HaltInput): Halt | null {
+  if (progress.agoMs <= patienceMs(blockTimeMs) + holdMs) return null;
   const missing = peers.filter(({ connected }) => !connected);
   return {
-    since: lastProgressAt,
+    since: progress.at,
     missing: missing.map(({ index, address, lastHeardAt, since }) => ({ index, address, since: Math.min(lastHeardAt ?? since, since) })),
   };
 }

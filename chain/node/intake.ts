@@ -176,7 +176,7 @@ export class Intake {
     const { type, payload, sender, validUntil } = body;
     const unhurried = isUnhurried(type);
     const [letsIn, places] = [podLetIn(type, payload), podPlaced(type, payload)];
-    return { id, raw, leaf: toHex(leaf), sender, isStranger: this.#isStranger(sender), validUntil, patient: unhurried || isPatient(type, payload), unhurried, letsIn, places, since: Date.now(), bytes: Buffer.byteLength(raw), own, durable };
+    return { id, raw, leaf: toHex(leaf), sender, isStranger: this.#isStranger(sender), validUntil, patient: unhurried || isPatient(type, payload), unhurried, letsIn, places, since: performance.now(), bytes: Buffer.byteLength(raw), own, durable };
   }
 
   /** Whoever bonds for a key opens an account for it, with the role `validator` alone. */

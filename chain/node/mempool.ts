@@ -16,7 +16,7 @@ export interface Waiting {
   /** Uids of the pod that it lets in, and of the pod that it places and that must have been let in before (chain/patience.ts). */
   letsIn?: string | undefined;
   places?: string | undefined;
-  /** When it came, ms since the epoch. */
+  /** When it came, by performance.now(). */
   since: number;
   bytes: number;
   /** In this validator's log, because a client gave it here; not only told by another validator. */

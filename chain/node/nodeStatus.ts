@@ -8,6 +8,7 @@ import type { NodeStatus } from './api/context.js';
 import { indexIn } from './indexIn.js';
 import { haltOf } from './haltWatch.js';
 import type { PeerState } from './links/peerMesh.js';
+import type { Moment } from './moment.js';
 
 export interface StatusInput {
   genesis: Genesis;
@@ -22,15 +23,14 @@ export interface StatusInput {
   heightOf: (index: number) => number | undefined;
   syncing: boolean;
   /** When the head was committed here, or this run began. */
-  progressAt: number;
+  progress: Moment;
   /** Of a relay: for so long it lets blocks be held back. */
   holdMs?: number | undefined;
   mempool: { size: number; bytes: number };
   withheld: NodeStatus['withheld'];
-  now: number;
 }
 
-export function nodeStatus({ genesis, set, self, header, round, peers, heightOf, syncing, progressAt, holdMs, mempool, withheld, now }: StatusInput): NodeStatus {
+export function nodeStatus({ genesis, set, self, header, round, peers, heightOf, syncing, progress, holdMs, mempool, withheld }: StatusInput): NodeStatus {
   const index = indexIn(set, self.key);
   const connected = new Set(peers.filter((peer) => peer.connected).map((peer) => peer.index));
   const validators = set.validators.map(({ address }, i) => ({
@@ -51,7 +51,7 @@ export function nodeStatus({ genesis, set, self, header, round, peers, heightOf,
     quorum: quorum(set.validators.length, set.quorumPercent),
     peersConnected: connected.size,
     syncing,
-    halted: haltOf({ now, blockTimeMs: genesis.consensus.blockTimeMs, lastProgressAt: progressAt, holdMs, peers: heard }),
+    halted: haltOf({ blockTimeMs: genesis.consensus.blockTimeMs, progress, holdMs, peers: heard }),
     mempool,
     withheld,
     version: VERSION,

@@ -10,7 +10,7 @@ afterEach(() => void vi.useRealTimers());
 let made = 0;
 const entry = (patient: boolean, unhurried = false): Waiting => {
   const id = `t${(made += 1)}`;
-  return { id, raw: id, leaf: id, sender: 's', validUntil: 100, patient, unhurried, since: Date.now(), bytes: 1, own: true, durable: Promise.resolve() };
+  return { id, raw: id, leaf: id, sender: 's', validUntil: 100, patient, unhurried, since: performance.now(), bytes: 1, own: true, durable: Promise.resolve() };
 };
 
 function start() {
@@ -99,9 +99,17 @@ describe('Pace', () => {
   it('never lets anything wait for longer than the pause between blocks', () => {
     const pool = new Mempool();
     pool.add(entry(true));
-    for (const blockAt of [0, Date.now() - 50, Date.now(), Date.now() + 5]) expect(dueIn(pool, blockAt, Date.now())).toBeLessThanOrEqual(PATIENCE_MS.apart);
-    expect(dueIn(pool, Date.now(), Date.now() + PATIENCE_MS.apart)).toBe(0);
-    expect(dueIn(new Mempool(), 0, Date.now())).toBeUndefined();
+    for (const blockAt of [0, performance.now() - 50, performance.now(), performance.now() + 5]) expect(dueIn(pool, blockAt, performance.now())).toBeLessThanOrEqual(PATIENCE_MS.apart);
+    expect(dueIn(pool, performance.now(), performance.now() + PATIENCE_MS.apart)).toBe(0);
+    expect(dueIn(new Mempool(), 0, performance.now())).toBeUndefined();
+  });
+
+  it('waits no longer for a clock that is set back', () => {
+    const { seen, take, pace } = start();
+    take(true);
+    vi.setSystemTime(Date.now() - 3_600_000);
+    vi.advanceTimersByTime(PATIENCE_MS.gather);
+    expect([seen, pace.hasWork()]).toEqual([['work of 1'], true]);
   });
 
   it('stops', () => {

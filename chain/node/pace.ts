@@ -23,7 +23,7 @@ export function dueIn(pool: Pick<Mempool, 'size' | 'urgent' | 'all'>, blockAt: n
 
 export class Pace {
   #due: NodeJS.Timeout | undefined;
-  #blockAt = 0;
+  #blockAt = -Infinity;
   #untold: Waiting[] = [];
   #telling: NodeJS.Timeout | undefined;
 
@@ -34,7 +34,7 @@ export class Pace {
 
   /** Asked whenever a height begins; what has to wait is woken up for. */
   hasWork(): boolean {
-    const due = dueIn(this.pool, this.#blockAt, Date.now());
+    const due = dueIn(this.pool, this.#blockAt, performance.now());
     if (due === 0) return true;
     if (due !== undefined) this.#due ??= setTimeout(() => this.#wake(), due);
     return false;
@@ -47,7 +47,7 @@ export class Pace {
 
   /** A block with transactions is final. */
   blockFinal(): void {
-    this.#blockAt = Date.now();
+    this.#blockAt = performance.now();
   }
 
   accepted(entry: Waiting): void {

@@ -17,7 +17,7 @@ async function start() {
   const maker = new ProposalMaker(chain, pool, () => 0, { dropped: (_, reason) => failed.push(reason), failed: (reason) => failed.push(reason) });
   const add = (raw: string, more: Partial<Waiting>) => {
     const { id } = chain.reader.read(raw) as { id: string };
-    pool.add({ id, raw, leaf: raw, sender: 's', validUntil: 100, patient: false, since: Date.now(), bytes: raw.length, own: true, durable: Promise.resolve(), ...more });
+    pool.add({ id, raw, leaf: raw, sender: 's', validUntil: 100, patient: false, since: performance.now(), bytes: raw.length, own: true, durable: Promise.resolve(), ...more });
   };
   const made = async (wanted: () => boolean = () => true) => {
     const executed = await maker.make(0, wanted);

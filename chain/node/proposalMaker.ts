@@ -32,8 +32,8 @@ export class ProposalMaker {
   /** undefined when `wanted` turned false meanwhile. Later rounds carry less, so that a slow network still gets through. */
   async make(round: number, wanted: () => boolean): Promise<ExecutedBlock | undefined> {
     if (this.pool.size > 0 && this.pool.size < GATHERED) await sleep(GATHER_MS);
-    const began = Date.now();
-    while (wanted() && Date.now() - began < PATIENCE_MS.verdict && this.#lacksVerdict(began)) await sleep(GATHER_MS);
+    const began = performance.now();
+    while (wanted() && performance.now() - began < PATIENCE_MS.verdict && this.#lacksVerdict(began)) await sleep(GATHER_MS);
     if (!wanted()) return undefined;
     // One transaction that cannot be executed must not keep the others out: a block of half as many is tried, until it is found.
     for (let some = this.#select(round); ; some = some.slice(0, some.length >> 1)) {

@@ -32,6 +32,7 @@ import { levelAnswers, levelQuestions } from './levels/levelLinks.js';
 import type { Logger } from './logger.js';
 import { Mempool } from './mempool.js';
 import { listenForMetrics, NodeMetrics } from './metrics.js';
+import { Moment } from './moment.js';
 import { keyUsedElsewhere, NodeError, reasonOf } from './nodeError.js';
 import { nodeStatus } from './nodeStatus.js';
 import { othersFaults } from './othersFaults.js';
@@ -93,7 +94,7 @@ export class Validator {
   #lock: ExclusiveLock | undefined;
   #servers: Server[] = [];
   #watch: NodeJS.Timeout | undefined;
-  #progressAt = Date.now();
+  #progress = new Moment();
   #member = false;
   #failed = false;
 
@@ -381,7 +382,7 @@ export class Validator {
     this.#reports.committed(executed, isPast);
     const cosignature = !this.#chain.isBeforeTrustedSet && this.#cosigner.committed(block.header, this.#chain.setAt(height).set, execution.statements);
     if (cosignature) this.#mesh.broadcast('bulk', encodePeerMessage('cosignature', cosignature));
-    this.#progressAt = Date.now();
+    this.#progress = new Moment();
     this.#followSets();
     this.#snapshots.committed(isPast);
     if (!this.#sync.syncing) this.#condition.runs(height);
@@ -407,7 +408,7 @@ export class Validator {
 
   /** Once a second, where no block came lately: tell the others the height, and look whether the chain stands still. Else votes and cosignatures tell it. */
   #look(): void {
-    const quietIn = this.#progressAt + QUIET_MS - Date.now();
+    const quietIn = QUIET_MS - this.#progress.agoMs;
     this.#watch = setTimeout(() => this.#look(), Math.min(QUIET_MS, Math.max(WATCH_EVERY_MS, quietIn)));
     if (quietIn > 0) return;
     this.#mesh.broadcast('bulk', encodePeerMessage('status', { height: this.#chain.height }));
@@ -426,10 +427,9 @@ export class Validator {
       peers: this.#mesh.states().map((state) => ({ ...state, index: this.#roster.indexIn(this.#set, state.index) })).filter(({ index }) => index >= 0), // prettier-ignore
       heightOf: (index) => this.#sync.heightOf(this.#roster.numberIn(this.#set, index)!),
       syncing: this.#sync.syncing || this.#snapshots.fetching || this.#chain.isBeforeTrustedSet,
-      progressAt: this.#progressAt,
+      progress: this.#progress,
       mempool: { size: this.#pool.size, bytes: this.#pool.bytes },
       withheld: this.#withholding.report(),
-      now: Date.now(),
     });
   }
 

@@ -2,6 +2,7 @@
 import { createServer, Socket, type Server, type SocketConstructorOpts } from 'node:net';
 import { hostAndPort } from '../../../api/listen.js';
 import { generateX25519 } from '../../../crypto/x25519.js';
+import { Moment } from '../moment.js';
 import { openPort } from '../openPort.js';
 import type { RosterMember } from '../roster.js';
 import type { ValidatorKeys } from '../../client/keyFile.js';
@@ -57,7 +58,7 @@ export interface MeshHandlers {
 interface Peer {
   link: Link | undefined;
   lastHeardAt: number | undefined;
-  since: number;
+  since: Moment;
   attempts: number;
   retry: NodeJS.Timeout | undefined;
   dialling: boolean;
@@ -114,7 +115,7 @@ export class PeerMesh {
     this.#members = members;
     this.#identity.allowed = members.map((member) => member?.validator);
     members.forEach((member, index) => {
-      const peer = (this.#peers[index] ??= { link: undefined, lastHeardAt: undefined, since: Date.now(), attempts: 0, retry: undefined, dialling: false, time: new TimeShare() });
+      const peer = (this.#peers[index] ??= { link: undefined, lastHeardAt: undefined, since: new Moment(), attempts: 0, retry: undefined, dialling: false, time: new TimeShare() });
       if (member === undefined) peer.link?.close(new LinkError('NotAllowed', 'it is no validator any more'));
       else if (this.#started && peer.retry === undefined) this.#dial(index);
     });
@@ -159,7 +160,7 @@ export class PeerMesh {
       index,
       connected: link !== undefined,
       lastHeardAt: link?.lastHeardAt ?? lastHeardAt,
-      since,
+      since: since.at,
     }));
     return states.filter(({ index }) => this.#members[index] !== undefined);
   }
@@ -188,7 +189,7 @@ export class PeerMesh {
     if (this.#stopped || !needsLink(peer) || peer.dialling || !member?.address) return;
     const { address, dial } = member;
     const { deadAfter } = this.#identity.timings;
-    const patience = dial ? 0 : Math.min(deadAfter, peer.since + deadAfter - Date.now());
+    const patience = dial ? 0 : deadAfter - peer.since.agoMs;
     if (patience > 0) {
       peer.retry = setTimeout(() => this.#dial(index), patience);
       return;
@@ -218,7 +219,7 @@ export class PeerMesh {
         if (this.#handshaking.delete(lost)) {
           settled();
           if (expected === undefined) this.handlers.refused(address, reason);
-          else if (Date.now() - this.#peers[expected]!.since > this.#identity.timings.deadAfter) this.handlers.unreached(expected, address, reason);
+          else if (this.#peers[expected]!.since.agoMs > this.#identity.timings.deadAfter) this.handlers.unreached(expected, address, reason);
         }
         this.#lost(lost, expected, reason);
       },
@@ -235,7 +236,7 @@ export class PeerMesh {
     if (old?.startedAt === link.startedAt && old.initiator !== link.initiator && old.initiator === this.#dialsFirst(link.index))
       return link.close(new LinkError('Closed', 'both ends dialled; the other link stays'));
     peer.link = link;
-    peer.since = Date.now();
+    peer.since = new Moment();
     // What was under way on the old one is lost.
     if (old?.initiator === link.initiator) this.handlers.disconnected(link.index, new LinkError('Closed', 'replaced by a newer link'));
     // First, so that the other end has this link before it loses the old one.
@@ -263,9 +264,9 @@ export class PeerMesh {
     const wasRefused = link.index >= 0 && peer?.link !== link;
     if (peer?.link === link) {
       peer.link = undefined;
-      if (Date.now() - peer.since >= LONGEST_RETRY_MS) peer.attempts = 0;
+      if (peer.since.agoMs >= LONGEST_RETRY_MS) peer.attempts = 0;
       peer.lastHeardAt = link.lastHeardAt;
-      peer.since = Date.now();
+      peer.since = new Moment();
       this.handlers.disconnected(link.index, reason);
     }
     // It has waited already.

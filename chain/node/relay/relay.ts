@@ -29,6 +29,7 @@ import { DEFAULT_KEEP, homeFiles, type Address } from '../config.js';
 import { patienceMs } from '../haltWatch.js';
 import type { Logger } from '../logger.js';
 import { listenForMetrics, NodeMetrics } from '../metrics.js';
+import { Moment } from '../moment.js';
 import { NodeError } from '../nodeError.js';
 import { nodeStatus } from '../nodeStatus.js';
 import { fetchSnapshot, type FetchOptions } from '../snapshot/fetchSnapshot.js';
@@ -89,7 +90,7 @@ export class Relay {
   #servers: Server[] = [];
   #running: Promise<unknown> = Promise.resolve();
   #current: { abort: AbortController; holdMs: number } | undefined;
-  #progressAt = Date.now();
+  #progress = new Moment();
   /** Height of the others when it began to follow them: until it is there, what it serves is old. */
   #aim: number | undefined;
   #isBehind = false;
@@ -137,7 +138,7 @@ export class Relay {
     const { incoming } = homeFiles(dataDir);
     const above = this.#chain.height + snapshotSyncAbove;
     // The set may have grown since the last one that is known here.
-    const alone = { fewerThan: Math.min(Math.max(2, this.#enough), this.#pool.endpoints.length), until: Date.now() + ALONE_MS };
+    const alone = { fewerThan: Math.min(Math.max(2, this.#enough), this.#pool.endpoints.length), until: performance.now() + ALONE_MS };
     for (let tries = 1; snapshotSyncAbove > 0 && (await this.#heightOfOthers()).highest > above; tries++) {
       let silent = 0;
       if (await this.#install(above, { alone, unanswered: () => (silent += 1) })) return true;
@@ -178,8 +179,8 @@ export class Relay {
   /** Enough say that the next block was dropped. With a history to lose, it goes on asking for a while: one that has the block may only be starting again. */
   #givesUpOnNext(): boolean {
     const { height, store } = this.#chain;
-    if (height !== this.#stood.height) this.#stood = { height, since: Date.now() };
-    return !hasHistory(store, this.config.snapshotSyncAbove ?? DEFAULT_KEEP.snapshotSyncAbove) || Date.now() - this.#stood.since >= STUCK_MS;
+    if (height !== this.#stood.height) this.#stood = { height, since: performance.now() };
+    return !hasHistory(store, this.config.snapshotSyncAbove ?? DEFAULT_KEEP.snapshotSyncAbove) || performance.now() - this.#stood.since >= STUCK_MS;
   }
 
   async stop(): Promise<void> {
@@ -204,11 +205,10 @@ export class Relay {
       peers: [],
       heightOf: () => undefined,
       syncing: this.#aim === undefined || header.height < this.#aim || this.#isBehind || this.#chain.isBeforeTrustedSet,
-      progressAt: this.#progressAt,
+      progress: this.#progress,
       holdMs: this.#current?.holdMs,
       mempool: { size: 0, bytes: 0 },
       withheld: { count: 0, oldest: [] },
-      now: Date.now(),
     });
   }
 
@@ -330,7 +330,7 @@ export class Relay {
     if (height <= this.#chain.height || this.#stopped.signal.aborted) return;
     if (height !== this.#chain.height + 1) throw new NodeError('BadBlock', `block ${height} was sent where block ${this.#chain.height + 1} is next`);
     await this.#chain.commit(this.#chain.checkFinal(block), block.certificate);
-    this.#progressAt = Date.now();
+    this.#progress = new Moment();
     this.#metrics.blockTransactions.observe(block.transactions.length);
     for (const listener of this.#listeners) listener(height);
   }

@@ -29,7 +29,7 @@ export interface FetchOptions {
   /** Nor is one of a greater height. */
   to?: number;
   sources: readonly SnapshotSource[];
-  /** A snapshot that fewer than so many give is fetched only `until` then, ms since the epoch: all of them may be faulty, and slow. */
+  /** A snapshot that fewer than so many give is fetched only `until` then, by performance.now(): all of them may be faulty, and slow. */
   alone?: { fewerThan: number; until: number };
   /** The peer sent what is wrong. */
   refused(source: SnapshotSource, reason: string): void;
@@ -92,7 +92,7 @@ async function fetchParts(incoming: IncomingSnapshot, { sources, refused, stoppe
   const unknown = new Set<SnapshotSource>();
   const isUnknown = (): boolean => sources.length > 0 && sources.length - unknown.size < rivals;
   const gives = (source: SnapshotSource): boolean => !unknown.has(source) && (failures.get(source) ?? 0) < MAX_FAILURES;
-  const isLate = (): boolean => alone !== undefined && Date.now() > alone.until && sources.filter(gives).length < alone.fewerThan;
+  const isLate = (): boolean => alone !== undefined && performance.now() > alone.until && sources.filter(gives).length < alone.fewerThan;
   const isAsked = (source: SnapshotSource): boolean => !stopped.aborted && !isUnknown() && !isLate() && gives(source);
   const fetchOne = async (source: SnapshotSource, index: number): Promise<void> => {
     let value: unknown;

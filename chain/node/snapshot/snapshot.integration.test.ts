@@ -177,8 +177,9 @@ it('a relay that keeps all blocks gives them up only when for a minute nobody ha
   const saidGone = () => warn.mock.calls.filter(([, { code }]) => code === 'Gone').length;
   await until('all to be asked several times', async () => saidGone() >= 6 || restart.mock.calls.length > 0);
   expect(restart).not.toHaveBeenCalled();
-  vi.useFakeTimers({ toFake: ['Date'], now: Date.now() + 60_000, shouldAdvanceTime: true });
-  onTestFinished(() => void vi.useRealTimers());
+  const now = performance.now.bind(performance);
+  const aMinuteLater = vi.spyOn(performance, 'now').mockImplementation(() => now() + 60_000);
+  onTestFinished(() => aMinuteLater.mockRestore());
   await until('the relay to take a snapshot', async () => restart.mock.calls.length > 0);
   expect(warn).toHaveBeenCalledWith(expect.any(String), { code: 'HistoryDropped', from: 1, to: own });
 }, 120_000);

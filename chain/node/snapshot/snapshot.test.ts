@@ -86,7 +86,7 @@ function catchingUp(sources: SnapshotSource[], height: () => number, keepsHistor
     { height, keepsHistory: () => keepsHistory, known: () => ({ since: 0, hash: validatorsHash(network.set) }), votes: () => 0, sources: () => [...sources], changed: () => undefined, refused: () => undefined, installed: () => told.push('installed'), failed: (reason) => told.push(reason), fatal: (error) => told.push(String(error)) },
   );
   onTestFinished(() => void vi.useRealTimers());
-  vi.useFakeTimers({ toFake: ['Date'] });
+  vi.useFakeTimers({ toFake: ['performance'] });
   return { catchUp, told, home };
 }
 
@@ -238,7 +238,7 @@ describe('a snapshot', () => {
     let height = 0;
     const { catchUp, told, home } = catchingUp([slow], () => height);
     expect([catchUp.learned(HEIGHT), catchUp.running]).toEqual([true, true]);
-    vi.setSystemTime(Date.now() + 60_001);
+    vi.advanceTimersByTime(60_001);
     expect([catchUp.learned(HEIGHT), catchUp.running]).toEqual([false, false]);
     height = HEIGHT;
     give();
@@ -254,14 +254,14 @@ describe('a snapshot', () => {
     const stands = (seconds: number) => {
       for (let second = 0; second < seconds; second++) {
         expect(catchUp.learned(100)).toBe(false);
-        vi.setSystemTime(Date.now() + 1_000);
+        vi.advanceTimersByTime(1_000);
       }
     };
     stands(59);
     height = 1;
     stands(59);
     // Without a link.
-    vi.setSystemTime(Date.now() + 30_000);
+    vi.advanceTimersByTime(30_000);
     stands(60);
     expect(catchUp.learned(100)).toBe(true);
     await vi.waitFor(() => expect(told).toHaveLength(1));
@@ -275,17 +275,17 @@ describe('a snapshot', () => {
     expect(catchUp.learned(HEIGHT)).toBe(true);
     await vi.waitFor(() => expect(told).toEqual([none]));
     expect(catchUp.learned(HEIGHT)).toBe(false);
-    vi.setSystemTime(Date.now() + 60_000);
+    vi.advanceTimersByTime(60_000);
     expect(catchUp.learned(HEIGHT)).toBe(true);
     await vi.waitFor(() => expect(told).toEqual([none, none]));
     catchUp.linked();
     expect(catchUp.learned(HEIGHT)).toBe(true);
     await vi.waitFor(() => expect(told).toEqual([none, none, none]));
-    vi.setSystemTime(Date.now() + 40_000);
+    vi.advanceTimersByTime(40_000);
     linked.push(peer('second', manifest, (index) => parts[index]));
     catchUp.linked();
     expect(catchUp.learned(HEIGHT)).toBe(true);
-    vi.setSystemTime(Date.now() + 20_000);
+    vi.advanceTimersByTime(20_000);
     expect(catchUp.running).toBe(false);
     await vi.waitFor(() => expect(told).toEqual([none, none, none, 'installed']), 10_000);
     await catchUp.stop();

@@ -60,7 +60,7 @@ export class SnapshotCatchUp {
 
   /** No blocks are to be fetched meanwhile. */
   get running(): boolean {
-    return this.#running && Date.now() < this.#aloneUntil;
+    return this.#running && performance.now() < this.#aloneUntil;
   }
 
   /** A peer says that it has this block. True while a snapshot is being fetched instead. */
@@ -68,7 +68,7 @@ export class SnapshotCatchUp {
     const { above } = this.options;
     if (this.#running || this.#stopped.signal.aborted || above === 0 || height - this.hooks.height() <= above) return this.running;
     if (this.hooks.keepsHistory() && !this.#isStuck()) return false;
-    if (Date.now() >= this.#notBefore) this.#aloneUntil = Date.now() + ALONE_MS;
+    if (performance.now() >= this.#notBefore) this.#aloneUntil = performance.now() + ALONE_MS;
     else if (!this.#hasNewLink) return false;
     this.#hasNewLink = false;
     this.#set(true);
@@ -90,7 +90,7 @@ export class SnapshotCatchUp {
   }
 
   #isStuck(): boolean {
-    const [height, now] = [this.hooks.height(), Date.now()];
+    const [height, now] = [this.hooks.height(), performance.now()];
     const isAsBefore = height === this.#stood.height && now - this.#stood.until < UNHEARD_MS;
     this.#stood = { height, since: isAsBefore ? this.#stood.since : now, until: now };
     return now - this.#stood.since >= STUCK_MS;
@@ -127,7 +127,7 @@ export class SnapshotCatchUp {
   }
 
   #giveUp(reason: string): void {
-    this.#notBefore = Date.now() + RETRY_AFTER_MS;
+    this.#notBefore = performance.now() + RETRY_AFTER_MS;
     this.#set(false);
     this.hooks.failed(reason);
   }
