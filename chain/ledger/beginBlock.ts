@@ -5,6 +5,7 @@ import { CASE_DUE, caseDeadline, DRAW_DUE, drawDue } from './court/caseLife.js';
 import { LEAVE_DUE, leaveWhenDue } from './court/enforcement.js';
 import { forgetLevel, LEVEL_DUE } from './court/levelStatements.js';
 import { dueItems } from './due/due.js';
+import { LEAST_HALT_MS, noteHalt } from './due/halts.js';
 import { EVIDENCE_DUE, forgetEvidence } from './evidence/evidenceOperations.js';
 import { forgetInvalidBlocks, INVALID_BLOCKS_DUE } from './evidence/invalidBlocks.js';
 import type { BlockContext } from './operation.js';
@@ -18,6 +19,8 @@ import { FINALITY_DUE, judgeFinality, keepCredits } from './rewards/rewardOperat
 import { forgetRemoval, REMOVAL_DUE } from './seen/removals.js';
 import { BREACH_DUE, closeAppealWindow, SLASH_DUE } from './slashing/slash.js';
 import { releaseUnbonding, UNBONDING_DUE } from './staking/stakingOperations.js';
+import { postpone, postponement } from './postpone.js';
+import { protocolAt } from './protocol/protocol.js';
 import { renewRecords } from './protocol/renewRecords.js';
 import type { Overlay } from './state.js';
 import type { SystemEvent } from './systemEvent.js';
@@ -55,7 +58,8 @@ export interface Begun {
   faults: { due: string; error: unknown }[];
 }
 
-export function beginBlock(state: Overlay, block: BlockContext): Begun {
+export function beginBlock(state: Overlay, block: BlockContext, leastHaltMs = LEAST_HALT_MS): Begun {
+  noteHalt(state, block, leastHaltMs);
   renewRecords(state, block);
   const events = expireAgreements(state, block);
   if (block.genesis.economy) {
@@ -63,7 +67,13 @@ export function beginBlock(state: Overlay, block: BlockContext): Begun {
     keepCredits(state, block);
   }
   const faults: Begun['faults'] = [];
-  for (const { key, kind, id } of dueItems(state, block, MAX_DUE)) {
+  events.push(...dueItems(state, block, MAX_DUE).flatMap((item) => postpone(state, item) ?? []));
+  for (const item of dueItems(state, block, MAX_DUE)) {
+    const { key, kind, id } = item;
+    // More than a block postpones: what follows keeps its order.
+    if (postponement(state, item) > 0) break;
+    // What was due before it called it off; version 1 did it all the same.
+    if (state.get(key) === undefined && protocolAt(state, block.height) >= 2) continue;
     state.remove(key);
     const fork = state.fork();
     try {

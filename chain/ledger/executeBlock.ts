@@ -46,6 +46,8 @@ export interface BlockInput {
   transactionReader?: TransactionReader;
   /** The newest version of the rules that this program has; for tests of upgrades. */
   supportedProtocol?: number;
+  /** The least time without a block that is a halt, ms; for tests, in which days go by in one block. */
+  leastHaltMs?: number;
 }
 
 export interface BlockExecution {
@@ -93,7 +95,7 @@ export function executeBlock(reader: StateReader, input: BlockInput): BlockExecu
     parameters: parametersIn(state, genesis),
     policy: { pointer, set: policySetAt(reader, pointer.policyHeight)! },
   };
-  const begun = beginBlock(state, block);
+  const begun = beginBlock(state, block, input.leastHaltMs);
   const faults: BlockExecution['faults'] = begun.faults.map(({ due, error }) => ({ transactionId: due, error }));
   const frontier = input.frontier.clone();
   const results: TransactionResult[] = [];

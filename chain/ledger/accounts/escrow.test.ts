@@ -120,6 +120,7 @@ const acts: ((chain: GovernedChain, step: Step) => unknown)[] = [
   },
   (chain, { amount }) => chain.pass(amount * 1_000),
   (chain, { amount }) => chain.pass((amount % 5) * DAY + 1),
+  (chain, { amount }) => chain.halt((amount % 20) * DAY),
   // A panel is drawn two blocks after it was asked for.
   (chain) => [chain.pass(3 * DAY), chain.pass(1_000), chain.pass(1_000)],
 ];
@@ -130,8 +131,8 @@ function replay({ genesis, blocks }: GovernedChain): void {
   let state = new CachedState(memory);
   let tree = SparseMerkleTree.fromEntries(memory.entries());
   let [frontier, previousHeader] = [MerkleFrontier.empty(), genesisHeader(genesis)];
-  for (const { header, transactions } of blocks) {
-    const execution = executeBlock(state, { genesis, height: header.height, timestamp: header.timestamp, transactions, tree, frontier, previousHeader });
+  for (const { header, transactions, leastHaltMs = Infinity } of blocks) {
+    const execution = executeBlock(state, { genesis, height: header.height, timestamp: header.timestamp, transactions, tree, frontier, previousHeader, leastHaltMs });
     expect([execution.stateRoot, execution.logRoot]).toEqual([header.stateRoot, header.logRoot]);
     memory.apply(execution.changes);
     state.changed(execution.changes);

@@ -21,7 +21,7 @@ const DRAW_AFTER = 2;
 const MAX_DRAWS = 3;
 /** Blocks until a panel is sought again. */
 const DRAW_RETRY = 100;
-const caseKey = (id: string) => `case/${id}`;
+export const caseKey = (id: string): string => `case/${id}`;
 
 /** Throws Refusal 'UnknownCase'. */
 export function caseOf(state: Overlay, id: string): CaseRecord {
@@ -55,8 +55,6 @@ export function enter(state: Overlay, block: BlockContext, record: CaseRecord, t
 /** The deadline of the state it is in has come. */
 export function caseDeadline(state: Overlay, block: BlockContext, id: string): SystemEvent | undefined {
   const record = caseOf(state, id);
-  // Its panel was drawn in this very block: version 1 then gave it no time to vote.
-  if (record.deadline > block.timestamp && protocolAt(state, block.height) >= 2) return undefined;
   switch (record.state) {
     case 'Evidence':
       return told(askForPanel(state, block, record), 'the time for evidence is over; a panel is drawn');

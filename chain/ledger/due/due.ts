@@ -1,10 +1,12 @@
 // What is to happen at a block time or height: index records in order of it, so that a block looks at nothing that is not due.
 import type { Overlay } from '../state.js';
+import { haltedMs } from './halts.js';
 
 /** `at`: ms of block time; `height`: a block's. */
 export type Moment = { at: number } | { height: number };
 export interface DueItem {
   key: string;
+  moment: Moment;
   kind: string;
   /** Of the record it is about; no slashes. */
   id: string;
@@ -20,7 +22,14 @@ function dueKey(moment: Moment, kind: string, id: string): string {
 }
 
 export function schedule(state: Overlay, moment: Moment, kind: string, id: string): void {
-  state.write(dueKey(moment, kind, id), {});
+  const halted = 'at' in moment ? haltedMs(state) : 0;
+  state.write(dueKey(moment, kind, id), halted > 0 ? { haltedMs: halted } : {});
+}
+
+/** How long the chain has stood still since this was scheduled, ms. */
+export function haltedSince(state: Overlay, moment: Moment, kind: string, id: string): number {
+  const scheduled = state.read<{ haltedMs?: number }>(dueKey(moment, kind, id));
+  return scheduled ? haltedMs(state) - (scheduled.haltedMs ?? 0) : 0;
 }
 
 export function unschedule(state: Overlay, moment: Moment, kind: string, id: string): void {
@@ -38,7 +47,7 @@ export function dueItems(state: Overlay, { height, timestamp }: { height: number
     for (const [key] of state.list(prefix)) {
       const [moment, kind, id] = key.slice(prefix.length).split('/') as [string, string, string];
       if (Number(moment) > now || found.length >= limit) break;
-      found.push({ key, kind, id });
+      found.push({ key, moment: prefix === TIMES ? { at: Number(moment) } : { height: Number(moment) }, kind, id });
     }
   }
   return found;

@@ -40,7 +40,7 @@ function nodeOf(state: Overlay, name: string, sender: string): NodeRecord {
 
 /** Since version 2; before, what a node that was removed had left was there for ever. */
 const isLeft = (state: Overlay, { height, previousTimestamp }: BlockContext, { lastHeartbeat }: EndpointRecord): boolean =>
-  previousTimestamp - lastHeartbeat > LEFT_MS && protocolAt(state, height) >= 2;
+  previousTimestamp - lastHeartbeat > LEFT_MS && protocolAt(state, height) >= 2 && chainTimeSince(state, { timestamp: previousTimestamp }, lastHeartbeat) > LEFT_MS;
 
 /** Its node was removed by a vote or the court, and speaks for nothing any more; since version 2. */
 const isOut = (state: Overlay, { height }: BlockContext, nodeId: string): boolean => isRemoved(state, nodeParticipant(nodeId)) && protocolAt(state, height) >= 2;

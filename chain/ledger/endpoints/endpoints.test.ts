@@ -7,6 +7,7 @@ import { ENDPOINT_SILENT_MS, type EndpointRecord, type LoadBalancingDecision, ty
 import { governanceKeys } from '../../governanceTypes.js';
 import { stateKeys } from '../../types.js';
 import { Overlay } from '../state.js';
+import { governedGenesis } from '../testing/governedChain.js';
 import { ReadyChain } from '../testing/readyChain.js';
 import { nodeSecret } from '../testing/samplePayloads.js';
 import { testGenesis } from '../testing/testGenesis.js';
@@ -59,6 +60,13 @@ describe('an endpoint that nobody speaks for any more', () => {
     expect(onUs(1)).toMatchObject({ outcome: 'refused', code: 'UnknownNode' });
     pass(60_000);
     expect(onUs(1)).toMatchObject({ code: 'Updated' });
+  });
+  it('is none whose heartbeat waited while the chain stood still', () => {
+    chain = new ReadyChain({}, governedGenesis({ protocol: 2 }));
+    put(1);
+    pass(1_000);
+    chain.halt(61_000);
+    expect(onUs(1)).toMatchObject({ outcome: 'refused', code: 'UnknownNode' });
   });
   it('leaves its room to others', () => {
     chain.commit(Array.from({ length: 256 }, (_, host) => chain.sign('node-operator', 'endpoint.put', endpoint(host))));

@@ -10,7 +10,7 @@ import { event, type SystemEvent } from '../systemEvent.js';
 import { settleFees } from './metering.js';
 
 export const MESH_DUE = 'mesh';
-const meshKey = (account: string) => `mesh/${account}`;
+export const meshKey = (account: string): string => `mesh/${account}`;
 
 /** Throws Refusal 'NoEscrow'. */
 function escrowOf(state: Overlay, account: string): MeshEscrow {

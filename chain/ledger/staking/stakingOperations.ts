@@ -2,7 +2,7 @@
 import { formatAmount } from '../../../api/amounts.js';
 import type { UnbondingRecord } from '../../economyTypes.js';
 import { accountOf, move } from '../accounts/money.js';
-import { schedule, unschedule } from '../due/due.js';
+import { haltedSince, schedule, unschedule } from '../due/due.js';
 import { Refusal } from '../ledgerError.js';
 import { accountObject, applied, type BlockContext, type Effect, type Operation, type OperationTable } from '../operation.js';
 import { protocolAt } from '../protocol/protocol.js';
@@ -56,8 +56,8 @@ function mustKeepEnough(state: Overlay, block: BlockContext, { sender, name, lef
 export function keepLiable(state: Overlay, account: string, { opened, until }: { opened: number; until: number }): void {
   for (const entry of unbondingOf(state, account)) {
     const { releaseAt, askedFor = releaseAt } = entry;
-    if (releaseAt >= until || askedFor < opened) continue;
     const due = `${account}.${entry.id}`;
+    if (askedFor < opened || releaseAt + haltedSince(state, { at: releaseAt }, UNBONDING_DUE, due) >= until) continue;
     unschedule(state, { at: releaseAt }, UNBONDING_DUE, due);
     state.write(unbondingKey(account, entry.id), { ...entry, releaseAt: until, askedFor } satisfies UnbondingRecord);
     schedule(state, { at: until }, UNBONDING_DUE, due);
@@ -68,20 +68,19 @@ export function keepLiable(state: Overlay, account: string, { opened, until }: {
 export function passOnUnbonding(state: Overlay, from: string, to: string): void {
   for (const entry of unbondingOf(state, from)) {
     const moment = { at: entry.releaseAt };
+    const releaseAt = entry.releaseAt + haltedSince(state, moment, UNBONDING_DUE, `${from}.${entry.id}`);
     unschedule(state, moment, UNBONDING_DUE, `${from}.${entry.id}`);
     state.remove(unbondingKey(from, entry.id));
-    state.write(unbondingKey(to, entry.id), { ...entry, account: to } satisfies UnbondingRecord);
-    schedule(state, moment, UNBONDING_DUE, `${to}.${entry.id}`);
+    state.write(unbondingKey(to, entry.id), { ...entry, account: to, releaseAt } satisfies UnbondingRecord);
+    schedule(state, { at: releaseAt }, UNBONDING_DUE, `${to}.${entry.id}`);
   }
 }
 
 /** `id` = account.unbonding */
-export function releaseUnbonding(state: Overlay, { timestamp }: BlockContext, id: string): SystemEvent | undefined {
+export function releaseUnbonding(state: Overlay, _block: BlockContext, id: string): SystemEvent {
   const [account, unbonding] = id.split('.') as [string, string];
   const key = unbondingKey(account, unbonding);
-  const { amount, releaseAt } = state.read<UnbondingRecord>(key)!;
-  // A case of the same block keeps it.
-  if (releaseAt > timestamp) return undefined;
+  const { amount } = state.read<UnbondingRecord>(key)!;
   move(state, 'escrow', { balance: account }, amount);
   state.remove(key);
   return event('stake.release', { kind: 'Account', name: account }, 'Released', `${formatAmount(amount)} that were unbonded are released`, { amount });

@@ -3,6 +3,7 @@ import { SparseMerkleTree } from '../../../crypto/sparseMerkleTree.js';
 import { MerkleFrontier } from '../../../receipts/merkle/merkleFrontier.js';
 import type { BlockHeader } from '../../../receipts/types.js';
 import { MAX_VALIDITY, type Genesis, type Payloads, type TransactionBody, type TransactionResult, type TransactionType } from '../../types.js';
+import { LEAST_HALT_MS } from '../due/halts.js';
 import { executeBlock, nextHeader, type BlockExecution } from '../executeBlock.js';
 import { genesisHeader, genesisState } from '../genesis.js';
 import { encodeTransaction, signTransaction } from '../transaction.js';
@@ -14,11 +15,13 @@ const BLOCK_MS = 1_000;
 
 export class TestChain {
   readonly state: MemoryState;
-  readonly blocks: { header: BlockHeader; transactions: string[]; statements: string[] }[] = [];
+  readonly blocks: { header: BlockHeader; transactions: string[]; statements: string[]; leastHaltMs?: number }[] = [];
   header: BlockHeader;
   tree: SparseMerkleTree;
   frontier = MerkleFrontier.empty();
   readonly reader = new TransactionReader();
+  /** Days go by in one block as if the chain had run, but for `halt`. */
+  #leastHaltMs = Infinity;
   #operations = 0;
 
   constructor(readonly genesis: Genesis = testGenesis()) {
@@ -68,6 +71,7 @@ export class TestChain {
       frontier: this.frontier,
       previousHeader: this.header,
       transactionReader: this.reader,
+      leastHaltMs: this.#leastHaltMs,
     });
   }
 
@@ -78,7 +82,15 @@ export class TestChain {
     this.state.apply(execution.changes);
     this.tree = execution.tree;
     this.frontier = execution.frontier;
-    this.blocks.push({ header: this.header, transactions, statements: execution.statements });
+    this.blocks.push({ header: this.header, transactions, statements: execution.statements, leastHaltMs: this.#leastHaltMs });
+    return execution;
+  }
+
+  /** The first block after the chain has stood still for so long. */
+  halt(ms: number, transactions: string[] = []): BlockExecution {
+    this.#leastHaltMs = LEAST_HALT_MS;
+    const execution = this.commit(transactions, this.header.timestamp + this.genesis.consensus.blockTimeMs + ms);
+    this.#leastHaltMs = Infinity;
     return execution;
   }
 
