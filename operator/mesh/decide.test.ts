@@ -44,6 +44,29 @@ describe('calls go to', () => {
     expect([decide(facts(given)).targets.map(({ address }) => address), codes(given)]).toEqual([['192.0.2.1', '2001:db8::1'], ['NoCalls']]);
   });
 
+  describe('in each family by itself', () => {
+    const dual = (host: number, changes = {}) => {
+      const { status, ...rest } = pod(host, changes);
+      return { ...rest, status: { ...status, podIPs: [{ ip: `10.0.0.${host}` }, { ip: `fd00::${host}` }] } };
+    };
+    const present = slicesOf(service('app=api'), decide(facts({ pods: [dual(1)], decided: healthy(url(1), 'http://[fd00::1]:8080') })).targets);
+
+    it('those who had them where nobody answers any more', () => {
+      const given = { pods: [dual(1)], decided: healthy(url(1)), present };
+      expect([served(given), codes(given)]).toEqual([['10.0.0.1:8080', 'fd00::1:8080'], ['NobodyAnswers']]);
+    });
+
+    it('those on their way out while no other is measured', () => {
+      expect(served({ pods: [dual(1, { deletionTimestamp: 'now' }), dual(3)], decided: healthy(url(3)), present })).toEqual(['10.0.0.3:8080', 'fd00::1:8080']);
+    });
+
+    it('what agents announced, if the Service has it', () => {
+      const given = { service: service('ledger', undefined, { ipFamilies: ['IPv4'] }), decided: healthy('tcp://192.0.2.1:9000', 'tcp://[2001:db8::1]:9000') };
+      expect(served(given)).toEqual(['192.0.2.1:9000']);
+      expect(decide(facts(given)).faults).toEqual([{ code: 'NoCalls', message: expect.stringContaining('no IPv6 address; set spec.ipFamilyPolicy') as string }]);
+    });
+  });
+
   it('not to a node whose name Kubernetes would refuse', () => {
     const decided = { ...healthy(), targets: [{ url: 'tcp://192.0.2.1:9000', nodeId: 'a..b', weight: 1_000 }] };
     expect(decide(facts({ service: service('ledger'), decided, believed: new Set(['a..b']) }))).toMatchObject({ targets: [], faults: [{ code: 'NoCalls' }] });

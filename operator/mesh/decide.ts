@@ -6,7 +6,7 @@ import type { Resolved } from '../resolver/serviceTable.js';
 import type { Pod, Service } from '../../kube/kubeObject.js';
 import { askedOf, FIELD, type Fault } from './askedOf.js';
 import { placeOf, placesIn, type EndpointSlice, type Target } from './endpointSlices.js';
-import { isLeaving, podEndpoints, type PodEndpoint } from './podEndpoints.js';
+import { familyOf, isLeaving, podEndpoints, type PodEndpoint } from './podEndpoints.js';
 
 export interface MeshFacts {
   service: Service;
@@ -32,6 +32,7 @@ export interface MeshDecision {
 /** By then a pod that became ready has been announced, measured and shared calls with. */
 const MEASURED_WITHIN_MS = 10_000;
 const MOST_FAULTS = 8;
+const FAMILIES = ['IPv4', 'IPv6'];
 
 export function decide(facts: MeshFacts): MeshDecision {
   const asked = askedOf(facts.service);
@@ -48,7 +49,7 @@ const isSpecial = (address: string): boolean => (isIPv4(address) ? SPECIAL.ipv4.
 
 /** Endpoints of no pod have a number alone: it has to be that of one port. */
 function toAnnounced({ service, decided, believed }: MeshFacts): MeshDecision {
-  const { ports = [] } = service.spec;
+  const { ports = [], ipFamilies } = service.spec;
   const faults: Fault[] = [];
   const targets = (decided?.targets ?? []).flatMap(({ url, nodeId }): Target[] => {
     const { host: address = '', port = 0 } = endpointAddress(url) ?? {};
@@ -56,6 +57,7 @@ function toAnnounced({ service, decided, believed }: MeshFacts): MeshDecision {
     if (!believed.has(nodeId)) faults.push({ code: 'NoCalls', message: `${url} gets no calls: node ${nodeId} is of an account whose endpoints do not count here; name it in the operator's --node-accounts (chart: accounts.nodes)` });
     else if (!isIPv4(address) && !isIPv6(address)) faults.push({ code: 'NoCalls', message: `${url} gets no calls: Kubernetes leads them to IP addresses alone; announce it by its address` });
     else if (isSpecial(address)) faults.push({ code: 'NoCalls', message: `${url} gets no calls: Kubernetes leads none to a loopback, link-local, unspecified or IPv4-mapped address; announce it by one that other nodes reach` });
+    else if (ipFamilies?.includes(familyOf(address)) === false) faults.push({ code: 'NoCalls', message: `${url} gets no calls: the Service has no ${familyOf(address)} address; set spec.ipFamilyPolicy to PreferDualStack, or announce it by one of spec.ipFamilies` });
     else if (/\.[.-]|-\./.test(nodeId)) faults.push({ code: 'NoCalls', message: `${url} gets no calls: ${nodeId} is no name of a node for Kubernetes; commit it under a DNS name` });
     else if (servicePorts.length === 0) faults.push({ code: 'BadPort', message: `spec.ports: none has targetPort ${port}, at which ${url} serves; add it` });
     else return servicePorts.map((servicePort) => ({ address, port, servicePort, nodeName: nodeId }));
@@ -83,8 +85,9 @@ function toPods({ service, pods, decided, present, isCommitted, now }: MeshFacts
   const { endpoints, faults } = podEndpoints(service, labels, pods);
   const healthy = new Set(decided?.targets.map(({ url }) => url));
   const had = placesIn(present);
-  const served = (service.spec.ports ?? []).flatMap((servicePort) => {
-    const ofPort = endpoints.filter((endpoint) => endpoint.servicePort === servicePort);
+  // Each port and family is called by itself.
+  const ways = (service.spec.ports ?? []).flatMap((servicePort) => FAMILIES.map((family) => endpoints.filter((endpoint) => endpoint.servicePort === servicePort && familyOf(endpoint.address) === family)));
+  const served = ways.flatMap((ofPort) => {
     const answering = ofPort.filter(({ endpointUrl }) => healthy.has(endpointUrl));
     if (answering.length > 0) return answering;
     // Rather than none of them it may be who measures them that is cut off: a call that would fail anyway is tried.
@@ -108,7 +111,7 @@ function toPods({ service, pods, decided, present, isCommitted, now }: MeshFacts
 /** Under a traffic policy Local, kube-proxy calls only the pods of its own node. */
 function standsIn(one: PodEndpoint, other: PodEndpoint, { spec }: Service): boolean {
   const isLocal = spec.internalTrafficPolicy === 'Local' || spec.externalTrafficPolicy === 'Local';
-  return one.servicePort === other.servicePort && (!isLocal || one.pod.spec.nodeName === other.pod.spec.nodeName);
+  return one.servicePort === other.servicePort && familyOf(one.address) === familyOf(other.address) && (!isLocal || one.pod.spec.nodeName === other.pod.spec.nodeName);
 }
 
 /** Since when calls could go there; ms since the epoch. */

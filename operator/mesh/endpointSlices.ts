@@ -1,8 +1,8 @@
 // Who gets a Service's calls, as EndpointSlices: what kube-proxy, DNS and every other client of Kubernetes follow. Pure.
-import { isIPv6 } from 'node:net';
 import { isDeepStrictEqual } from 'node:util';
 import { FIELD_MANAGER, SLICE_LABELS, slicePrefix } from '../../api/labels.js';
 import type { KubeObject, Service, ServicePort } from '../../kube/kubeObject.js';
+import { familyOf } from './podEndpoints.js';
 
 export const OUR_SLICES = `${SLICE_LABELS.managedBy}=${FIELD_MANAGER}`;
 
@@ -66,7 +66,7 @@ export function slicesOf(service: Service, targets: readonly Target[]): Endpoint
   const slices = new Map<string, EndpointSlice>();
   for (const { address, port, servicePort, nodeName, pod, hostname, isLeaving = false } of targets) {
     const { name = '', appProtocol } = servicePort;
-    const made = emptySlice(service, isIPv6(address) ? 'IPv6' : 'IPv4', { name, port, protocol: 'TCP', ...(appProtocol === undefined ? {} : { appProtocol }) });
+    const made = emptySlice(service, familyOf(address), { name, port, protocol: 'TCP', ...(appProtocol === undefined ? {} : { appProtocol }) });
     const slice = slices.get(made.metadata.name) ?? made;
     slice.endpoints!.push({ addresses: [address], ...(hostname === undefined ? {} : { hostname }), nodeName, conditions: conditionsOf(isLeaving), ...(pod ? { targetRef: { kind: 'Pod', ...pod } } : {}) });
     slices.set(slice.metadata.name, slice);

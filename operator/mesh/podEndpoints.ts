@@ -51,9 +51,11 @@ function namedPorts({ spec }: Pod): Map<string, number> {
   return named;
 }
 
+export const familyOf = (address: string): 'IPv4' | 'IPv6' => (isIPv6(address) ? 'IPv6' : 'IPv4');
+
 function addressesOf({ status }: Pod, { spec: { ipFamilies } }: Service): string[] {
   const addresses = (status?.podIPs ?? []).map(({ ip }) => ip);
-  return ipFamilies ? addresses.filter((address) => ipFamilies.includes(isIPv6(address) ? 'IPv6' : 'IPv4')) : addresses;
+  return ipFamilies ? addresses.filter((address) => ipFamilies.includes(familyOf(address))) : addresses;
 }
 
 /** Undefined where no container of the pod has a port of that name. */
