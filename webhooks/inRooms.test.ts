@@ -54,10 +54,16 @@ it('forgets who gave up while it waited, but not work whose client has gone', as
 
 it('has few heavy short bodies in work, more ordinary ones, and keeps no light one waiting', async () => {
   const { begun, ask } = stand();
-  const bodies = { heavy: '[]'.repeat(5_000), ordinary: 'x'.repeat(60_000), light: 'x'.repeat(10_000) };
+  const bodies = { heavy: '[]'.repeat(64 * 1024), ordinary: 'x'.repeat(128 * 1024), light: 'x'.repeat(10_000) };
   const [first] = Object.entries(bodies).flatMap(([kind, text]) => Array.from({ length: 200 }, () => ask(kind, text.length, text)));
   const counts = async () => begun().then((names) => Object.keys(bodies).map((kind) => names.filter((name) => name === kind).length));
   expect(await counts()).toEqual([8, 128, 200]);
   first!.end();
   expect(await counts()).toEqual([9, 128, 200]);
+});
+
+it('has room for a burst of everyday pods, which wait for their turns in it', async () => {
+  const { begun, ask } = stand();
+  for (let pod = 0; pod < 800; pod++) ask('pod', 20_000, 'x'.repeat(20_000));
+  expect(await begun()).toHaveLength(800);
 });

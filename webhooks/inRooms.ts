@@ -7,8 +7,8 @@ const SHORT_BYTES = 128 * 1024;
 const LONG_BYTES_TOGETHER = 4 * 1024 * 1024;
 /** Most pods weigh less. */
 const LIGHT = 16 * 1024;
-/** Of short bodies. `heavy`: those that weigh more than one can be long; they keep no others waiting. */
-const AT_ONCE = { ordinary: 128, heavy: 8 };
+/** Of ordinary short bodies; and of heavy ones, which weigh more than one can be long, and keep no others waiting. A pod keeps its room for seconds while it waits for its turn. */
+const WEIGHT_TOGETHER = 16 * 1024 * 1024;
 
 export interface Incoming {
   /** Undefined where it does not say, and may send anything. */
@@ -21,11 +21,11 @@ export interface Incoming {
 
 /** Long ones wait before they are read. Short ones wait afterwards, as bytes outside the heap, so that who sends slowly keeps none of them waiting; light ones never do. */
 export function inRooms(): (incoming: Incoming) => Promise<void> {
-  const [long, ordinary, heavy] = [new Room(LONG_BYTES_TOGETHER), new Room(AT_ONCE.ordinary), new Room(AT_ONCE.heavy)];
+  const [long, ordinary, heavy] = [new Room(LONG_BYTES_TOGETHER), new Room(WEIGHT_TOGETHER), new Room(WEIGHT_TOGETHER)];
   return async ({ length = LONG_BYTES_TOGETHER, asker, read, work }) => {
     if (length > SHORT_BYTES) return long.through(length, asker, () => read().then(work));
     const body = await read();
     const weight = body ? weightOfJson(body.toString('latin1')) : 0;
-    return weight <= LIGHT ? work(body) : (weight > SHORT_BYTES ? heavy : ordinary).through(1, asker, () => work(body));
+    return weight <= LIGHT ? work(body) : (weight > SHORT_BYTES ? heavy : ordinary).through(weight, asker, () => work(body));
   };
 }

@@ -159,6 +159,15 @@ describe('the servers', () => {
     try {
       expect(await client.resolveSrv('_http._tcp.api.payments.svc.enc.local')).toHaveLength(200);
       expect(await client.resolve4('api.payments.svc.enc.local')).toHaveLength(200);
+      // Far more than is answered at once.
+      const stream = net.connect(port, '127.0.0.1');
+      stream.write(Buffer.concat(Array.from({ length: 40 }, () => streamEncode(question('SRV', '_http._tcp.api.payments.svc.enc.local')))));
+      let all = Buffer.alloc(0);
+      for await (const piece of stream) {
+        all = Buffer.concat([all, piece as Buffer]);
+        if (all.length >= 40 * (2 + all.readUInt16BE(0))) break;
+      }
+      expect(streamDecode(all.subarray(39 * (2 + all.readUInt16BE(0)))).answers).toHaveLength(200);
     } finally {
       dns.close();
       tcp.close();

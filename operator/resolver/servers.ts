@@ -41,7 +41,7 @@ export async function startDnsServer(table: ServiceTable, host: string, port: nu
 const CONNECTIONS = { dns: 256, http: 4_096 };
 const IDLE_MS = 10_000;
 const MAX_HEADER_BYTES = 8 * 1024;
-/** Of answers that a client of DNS does not read. */
+/** Of answers to a client of DNS: no more are made until these have left. */
 const UNREAD_BYTES = 256 * 1024;
 /** Of those of all clients of HTTP together. */
 const ALL_UNREAD_BYTES = 16 * 1024 * 1024;
@@ -52,17 +52,22 @@ export function startDnsTcpServer(table: ServiceTable, host: string, port: numbe
     let waiting = Buffer.alloc(0);
     socket.setTimeout(IDLE_MS, () => socket.destroy());
     socket.on('error', () => socket.destroy());
-    socket.on('data', (data) => {
-      waiting = Buffer.concat([waiting, data]);
+    const answerWaiting = (): void => {
       const answers: Buffer[] = [];
-      let unread = socket.writableLength;
-      for (let end; waiting.length >= 2 && waiting.length >= (end = 2 + waiting.readUInt16BE(0)); waiting = waiting.subarray(end)) {
+      let unread = 0;
+      for (let end; unread < UNREAD_BYTES && waiting.length >= 2 && waiting.length >= (end = 2 + waiting.readUInt16BE(0)); waiting = waiting.subarray(end)) {
         const answer = answerTo(waiting.subarray(2, end), table, streamEncode);
-        if (!answer || (unread += answer.length) > UNREAD_BYTES) return void socket.destroy();
+        if (!answer) return void socket.destroy();
+        unread += answer.length;
         answers.push(answer);
       }
-      // Each write that waits takes hundreds of bytes, also if it has few.
-      if (answers.length > 0 && !socket.write(Buffer.concat(answers))) socket.pause().once('drain', () => socket.resume());
+      if (answers.length === 0) return void socket.resume();
+      // One write: each that waits takes hundreds of bytes, also if it has few. Others are heard before the next.
+      socket.pause().write(Buffer.concat(answers), (error) => error ?? setImmediate(answerWaiting));
+    };
+    socket.on('data', (data) => {
+      waiting = Buffer.concat([waiting, data]);
+      answerWaiting();
     });
   });
   shareConnections(server, CONNECTIONS.dns);

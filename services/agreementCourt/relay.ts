@@ -44,7 +44,7 @@ export async function relay(endpoints: readonly string[], raw: string, post: Pos
 }
 
 /** Said of the validator, not of the transaction. */
-const OF_ITSELF: ReadonlySet<string> = new Set(['Internal', 'NotAValidator', 'MempoolFull', 'TooFarAhead', 'Busy']);
+const OF_ITSELF: ReadonlySet<string> = new Set(['Internal', 'NotAValidator', 'MempoolFull', 'TooFarAhead', 'Busy', 'RateLimited']);
 
 interface Refusal {
   code: string;

@@ -129,6 +129,11 @@ describe('what parties signed is handed on', () => {
     }
   });
 
+  it('and what is beyond its sender’s rate is to be sent again', async () => {
+    answers = [0, 1].map(() => ({ status: 200, body: { refusals: [{ code: 'RateLimited', message: 'in a minute' }] } }));
+    expect(await ask('POST', `/v1/cases/${ID}/appeals`, signed('case.appeal', { caseId: ID }))).toMatchObject({ status: 503, body: { error: { message: expect.stringContaining('RateLimited: in a minute') as string } } });
+  });
+
   it('and a validator’s refusal is the answer', async () => {
     answers = [{ status: 200, body: { acknowledgements: [], refusals: [{ code: 'BadSignature', message: 'not by its sender' }] } }];
     expect(await ask('POST', '/v1/cases', signed('case.open'))).toMatchObject({ status: 422, body: { error: { message: 'BadSignature: not by its sender' } } });

@@ -1,6 +1,7 @@
 // The genesis ceremony's one Job: collects public identities, assembles and signs the genesis, publishes it once; an existing chain's genesis is published again.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { generateEd25519 } from '../../../crypto/ed25519.js';
+import { requestOnce } from '../../../chain/client/transport.js';
 import { genesisHash } from '../../../chain/ledger/genesis.js';
 import type { Genesis } from '../../../chain/types.js';
 import type { KubeApi } from '../../../kube/kubeApi.js';
@@ -14,7 +15,6 @@ import type { ClusterSettings } from './settings.js';
 
 const EVERY_MS = 500;
 const ASK_MS = 2_000;
-const MAX_ANSWER_BYTES = 1_000_000;
 
 export interface ConductOptions {
   settings: ClusterSettings;
@@ -52,7 +52,7 @@ async function collect(settings: ClusterSettings, identities: Map<string, Public
   const hosts = new Map([...settings.validators, ...settings.accounts].map(({ name, host }) => [name, host]));
   await Promise.all(
     missing.map(async (name) => {
-      const answer = await ask(`http://${hosts.get(name)}:${settings.ports.ceremony}${IDENTITY_PATH}`);
+      const answer = await ask(`http://${hosts.get(name)}:${settings.ports.ceremony}`);
       if (answer === undefined) return;
       const identity = readIdentity(answer, settings.chainId, name);
       if (typeof identity === 'string') print(`${name}: ${identity}`);
@@ -85,11 +85,10 @@ function checkValues({ agreementHash, consensus, validatorSet }: Genesis, settin
   throw new CliError(`${told.join('; ')}, which cannot be changed: upgrade with what it began with, or begin a new chain (docs/operations/README.md#uninstall)`, 2);
 }
 
-async function ask(url: string): Promise<unknown> {
+async function ask(member: string): Promise<unknown> {
   try {
-    const response = await fetch(url, { signal: AbortSignal.timeout(ASK_MS) });
-    const text = await response.text();
-    return response.ok && text.length <= MAX_ANSWER_BYTES ? (JSON.parse(text) as unknown) : undefined;
+    const { status, body } = await requestOnce(member, { method: 'GET', path: IDENTITY_PATH, timeoutMs: ASK_MS });
+    return status === 200 ? body : undefined;
   } catch {
     // Not up yet, or no JSON: who does not answer in the end is named.
     return undefined;

@@ -1,9 +1,11 @@
 // A pod's part in the ceremony: it makes its key on its own volume, shows the public side, and takes the published genesis only if its own key is in it. A relay has no key and takes it as it is.
 import { existsSync } from 'node:fs';
-import type { Server } from 'node:http';
+import type { RequestListener, Server } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { EVERYWHERE, listen } from '../../../api/listen.js';
 import { http } from '../../../api/http.js';
+import { limitServer } from '../../../api/limitServer.js';
+import { oneAtATime } from '../../../api/oneAtATime.js';
 import type { KubeApi } from '../../../kube/kubeApi.js';
 import { KubeError } from '../../../kube/kubeError.js';
 import { homeFiles } from '../../../chain/node/config.js';
@@ -20,6 +22,7 @@ import type { ClusterSettings } from './settings.js';
 export const IDENTITY_PATH = '/v1/identity';
 const EVERY_MS = 500;
 const REQUEST_MS = 5_000;
+const CONNECTIONS = 64;
 
 export interface JoinOptions {
   home: Home;
@@ -82,9 +85,12 @@ async function awaitGenesis(api: KubeApi, place: Place, chainId: string, timeout
 
 function show(identity: PublicIdentity, port: number): Promise<Server> {
   const body = identityBytes(identity);
-  const server = http.createServer({ requestTimeout: REQUEST_MS, headersTimeout: REQUEST_MS, maxHeaderSize: 8_192 }, (request, response) => {
+  const listener: RequestListener = (request, response) => {
     const found = request.method === 'GET' && request.url === IDENTITY_PATH;
     response.writeHead(found ? 200 : 404, { 'content-type': 'application/json' }).end(found ? body : '{}');
-  });
+  };
+  const limits = { requestTimeout: REQUEST_MS, headersTimeout: REQUEST_MS, connectionsCheckingInterval: REQUEST_MS, maxHeaderSize: 8_192 };
+  const server = http.createServer(limits, oneAtATime(listener, { takesBodies: false }));
+  limitServer(server, CONNECTIONS);
   return listen(server, { host: EVERYWHERE, port, flag: 'ports.ceremony' }, (message, options) => new CliError(message, 1, options));
 }
