@@ -29,6 +29,16 @@ const unbond = (name: string) => {
   expect(chain.run(name, 'stake.unbond', { amount: 10 * BPI }).outcome).toBe('applied');
 };
 
+/** So many measures that end at one time. */
+function crowd(count: number, until: number): void {
+  const measures = new Overlay(chain.state);
+  for (let id = 0; id < count; id++) {
+    measures.write(governanceKeys.emergency(String(id)), { until });
+    schedule(measures, { at: until }, EMERGENCY_DUE, String(id));
+  }
+  chain.state.apply(measures.changes());
+}
+
 /** Each begins a wait, and gives its end as it is shown; undefined when it is over. */
 const WAITS: Record<string, () => () => number | undefined> = {
   evidence: () => {
@@ -96,12 +106,13 @@ it.each([[LEAST_HALT_MS - 1, 'Drawing'], [LEAST_HALT_MS, 'Evidence']])('%d ms wi
   expect(chain.case(id).state).toBe(state);
 });
 
-it('takes ballots in the first block after a halt', () => {
+it.each([0, 2_000])('takes ballots in the first block after a halt, with %d others due before', (others) => {
   chain.registerArbitrators();
   const caseId = open();
   const panel = chain.draw(caseId);
   const ballot = { upheld: true, award: 800 * BPI, salt: '11'.repeat(32) };
   for (const name of panel) chain.run(name, 'case.commit', { caseId, commitment: ballotCommitment(caseId, 1, of(name), ballot) });
+  crowd(others, chain.header.timestamp + HOUR);
   chain.halt(WEEKEND, panel.map((name) => chain.sign(name, 'case.reveal', { caseId, ballot })));
   expect(chain.case(caseId).decisions).toMatchObject([{ decision: 'Upheld', for: 3 }]);
 });
@@ -116,6 +127,17 @@ it('leaves no stake out of reach of a case: what a halt keeps for longer is not 
   expect(unbonding('processor')).toMatchObject([{ releaseAt: releaseAt + 5 * DAY }]);
 });
 
+it.each([1.5, 2.5])('lets a claim reach stake that it would have reached but for a halt of %d days, though an earlier one keeps that too', (days) => {
+  unbond('processor');
+  const { releaseAt } = unbonding('processor')[0]!;
+  runUntil(releaseAt - 1.5 * DAY);
+  open();
+  runUntil(releaseAt - DAY);
+  chain.halt(days * DAY);
+  const id = open();
+  expect(unbonding('processor')).toMatchObject([{ releaseAt: chain.case(id).deadline }]);
+});
+
 it('passes on to a successor what a halt keeps for longer', () => {
   unbond('processor');
   const { releaseAt } = unbonding('processor')[0]!;
@@ -128,12 +150,7 @@ it('passes on to a successor what a halt keeps for longer', () => {
 
 it('postpones more than a block can in the next, and lets none end meanwhile', () => {
   const until = chain.header.timestamp + HOUR;
-  const measures = new Overlay(chain.state);
-  for (let id = 0; id < 2_100; id++) {
-    measures.write(governanceKeys.emergency(String(id)), { until });
-    schedule(measures, { at: until }, EMERGENCY_DUE, String(id));
-  }
-  chain.state.apply(measures.changes());
+  crowd(2_100, until);
   const ends = () => new Overlay(chain.state).records<{ until: number }>(governanceKeys.emergency('')).map((one) => one.until);
   chain.halt(DAY);
   expect([ends().length, ends().filter((end) => end === until).length]).toEqual([2_100, 100]);

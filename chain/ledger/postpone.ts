@@ -16,6 +16,8 @@ import { event, type SystemEvent } from './systemEvent.js';
 interface Shown {
   key(id: string, second: string): string;
   field: string;
+  /** Another time in the record that moves with it, if it is there. */
+  along?: string;
   kind: string;
   what: string;
   /** The record's, without which nobody waits for it any more. */
@@ -29,7 +31,7 @@ const POSTPONED: Readonly<Record<string, Shown | null>> = {
   [EXECUTE_DUE]: { key: governanceKeys.proposal, field: 'executesAt', kind: 'Proposal', what: 'the end of the timelock' },
   [EMERGENCY_DUE]: { key: governanceKeys.emergency, field: 'until', kind: 'Proposal', what: 'the end of the measure' },
   [SLASH_DUE]: { key: slashKey, field: 'appealUntil', kind: 'Slash', what: 'the end of the time to appeal', state: 'Held' },
-  [UNBONDING_DUE]: { key: unbondingKey, field: 'releaseAt', kind: 'Account', what: 'the release of unbonded stake' },
+  [UNBONDING_DUE]: { key: unbondingKey, field: 'releaseAt', along: 'askedFor', kind: 'Account', what: 'the release of unbonded stake' },
   [MESH_DUE]: { key: meshKey, field: 'closesAt', kind: 'Account', what: 'the end of the time to settle service calls' },
   // Evidence for an appeal.
   [LEVEL_DUE]: null,
@@ -55,7 +57,8 @@ export function postpone(state: Overlay, item: DueItem): SystemEvent | undefined
   const key = shown.key(name, second);
   const record = state.read<Record<string, unknown>>(key);
   if (record?.[shown.field] !== moment.at || (shown.state !== undefined && record.state !== shown.state)) return undefined;
-  state.write(key, { ...record, [shown.field]: at });
+  const moved = [shown.field, shown.along].flatMap((field) => (field !== undefined && field in record ? [[field, (record[field] as number) + ms] as const] : []));
+  state.write(key, { ...record, ...Object.fromEntries(moved) });
   const reason = `${shown.what} is postponed to ${new Date(at).toISOString()}: the chain stood still for ${Math.round(ms / 60_000)} minutes`;
   return event('deadline.postpone', { kind: shown.kind, name }, 'Postponed', reason, { from: moment.at, to: at });
 }

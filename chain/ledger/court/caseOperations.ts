@@ -7,6 +7,7 @@ import { ballotCommitment } from '../../courtBallot.js';
 import type { CaseRecord, PanelMember, Remedy } from '../../courtTypes.js';
 import { accountOf, move } from '../accounts/money.js';
 import { partiesNow } from '../agreements/partyNames.js';
+import { endOf } from '../due/due.js';
 import { mustBeAnnullable } from '../governance/annulment.js';
 import { Refusal } from '../ledgerError.js';
 import { applied, type BlockContext, type Effect, type Operation, type OperationTable } from '../operation.js';
@@ -17,7 +18,7 @@ import { appealSlash, slashOf } from '../slashing/slash.js';
 import { isValidatorInForce } from '../staking/validatorsInForce.js';
 import type { Overlay } from '../state.js';
 import { arbitratorOperations, isReplaced } from './arbitrators.js';
-import { caseObject, caseOf, countBallots, enter, LAST_TIER, newCase, startReveal, writeCase } from './caseLife.js';
+import { CASE_DUE, caseObject, caseOf, countBallots, enter, LAST_TIER, newCase, startReveal, writeCase } from './caseLife.js';
 import { proposalIdOf, slashIdOf } from './enforcement.js';
 import { fileEvidence } from './evidence.js';
 import { NETWORK } from './liabilityCap.js';
@@ -113,14 +114,14 @@ const mustBeAbout: Readonly<Record<Remedy, SubjectRule>> = {
 };
 
 function evidence({ payload: { caseId, evidence: given }, body: { sender }, state, block }: Operation<'case.evidence'>): Effect {
-  const record = mustBe(caseOf(state, caseId), 'Evidence', block);
+  const record = mustBe(state, caseId, 'Evidence', block);
   const filed = fileEvidence(state, block, record, given, sender);
   writeCase(state, { ...record, evidence: filed });
   return applied('Filed', `case ${caseId} has ${filed.length} pieces of evidence: ${filed.at(-1)!.shows}`, { hash: filed.at(-1)!.hash });
 }
 
 function commit({ payload: { caseId, commitment }, body: { sender }, state, block }: Operation<'case.commit'>): Effect {
-  const record = mustBe(caseOf(state, caseId), 'Commit', block);
+  const record = mustBe(state, caseId, 'Commit', block);
   const member = memberOf(state, record, sender);
   if (member.commitment !== null) throw new Refusal('AlreadyVoted', `this arbitrator has committed to its ballot in case ${caseId}; a ballot cannot be changed`);
   const after = withMember(record, { ...member, commitment });
@@ -130,7 +131,7 @@ function commit({ payload: { caseId, commitment }, body: { sender }, state, bloc
 }
 
 function reveal({ payload: { caseId, ballot }, body: { sender }, state, block }: Operation<'case.reveal'>): Effect {
-  const record = mustBe(caseOf(state, caseId), 'Reveal', block);
+  const record = mustBe(state, caseId, 'Reveal', block);
   const member = memberOf(state, record, sender);
   if (member.ballot !== null) throw new Refusal('AlreadyVoted', `this arbitrator has revealed its ballot in case ${caseId}`);
   if (member.commitment !== ballotCommitment(caseId, record.tier, sender, ballot))
@@ -155,7 +156,7 @@ function losesToo(state: Overlay, block: BlockContext, { claimant, respondent, r
 }
 
 function appeal({ payload: { caseId, grounds }, body: { sender }, state, block }: Operation<'case.appeal'>): Effect {
-  const record = mustBe(caseOf(state, caseId), 'Decided', block);
+  const record = mustBe(state, caseId, 'Decided', block);
   const { decision, tier } = record.decisions.at(-1)!;
   if (tier >= LAST_TIER) throw new Refusal('TooLate', `case ${caseId} was decided in the last tier`);
   const loser = decision === 'Upheld' ? record.respondent : record.claimant;
@@ -172,9 +173,10 @@ function appeal({ payload: { caseId, grounds }, body: { sender }, state, block }
   return applied('Appealed', `case ${caseId} goes to tier ${entered.tier} (${grounds}); ${formatAmount(deposit)} are deposited`, { tier: entered.tier });
 }
 
-function mustBe(record: CaseRecord, state: CaseRecord['state'], { timestamp }: BlockContext): CaseRecord {
-  if (record.state !== state || timestamp >= record.deadline)
-    throw new Refusal('TooLate', `case ${record.id} is in state ${record.state} until ${timeOf(record.deadline)}; this belongs to state ${state}`);
+function mustBe(state: Overlay, id: string, wanted: CaseRecord['state'], { timestamp }: BlockContext): CaseRecord {
+  const record = caseOf(state, id);
+  if (record.state !== wanted || timestamp >= endOf(state, record.deadline, CASE_DUE, id))
+    throw new Refusal('TooLate', `case ${record.id} is in state ${record.state} until ${timeOf(record.deadline)}; this belongs to state ${wanted}`);
   return record;
 }
 

@@ -32,6 +32,9 @@ export function haltedSince(state: Overlay, moment: Moment, kind: string, id: st
   return scheduled ? haltedMs(state) - (scheduled.haltedMs ?? 0) : 0;
 }
 
+/** When a deadline that is shown as `at` ends: after a halt, more can be due than one block postpones. */
+export const endOf = (state: Overlay, at: number, kind: string, id: string): number => at + haltedSince(state, { at }, kind, id);
+
 export function unschedule(state: Overlay, moment: Moment, kind: string, id: string): void {
   const key = dueKey(moment, kind, id);
   if (state.get(key) !== undefined) state.remove(key);

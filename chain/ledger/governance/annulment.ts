@@ -1,7 +1,7 @@
 // What the court does to a vote that it finds irregular: stayed by the first decision, let go on when a higher tier says otherwise, annulled when nobody can appeal any more (agreement 9.1: governance disputes).
 import type { ProposalContent } from '../../governanceTypes.js';
 import { move } from '../accounts/money.js';
-import { schedule, unschedule } from '../due/due.js';
+import { endOf, schedule, unschedule } from '../due/due.js';
 import { Refusal } from '../ledgerError.js';
 import type { BlockContext } from '../operation.js';
 import { protocolAt } from '../protocol/protocol.js';
@@ -34,7 +34,7 @@ export function letProposalGoOn(state: Overlay, block: BlockContext, id: string,
   if (others === stayedBy) return;
   writeProposal(state, others ? { ...record, stayedBy: others } : record);
   // Its time came while it was stayed.
-  if (!others && record.state === 'Passed' && record.executesAt! <= block.timestamp) schedule(state, { at: block.timestamp }, EXECUTE_DUE, id);
+  if (!others && record.state === 'Passed' && endOf(state, record.executesAt!, EXECUTE_DUE, id) <= block.timestamp) schedule(state, { at: block.timestamp }, EXECUTE_DUE, id);
 }
 
 export function annulProposal(state: Overlay, block: BlockContext, id: string, caseId: string): void {

@@ -2,7 +2,7 @@
 import { formatAmount } from '../../../api/amounts.js';
 import { governanceKeys, type ProposalRecord } from '../../governanceTypes.js';
 import { accountOf, move } from '../accounts/money.js';
-import { schedule } from '../due/due.js';
+import { endOf, schedule } from '../due/due.js';
 import { Refusal } from '../ledgerError.js';
 import { applied, type Effect, type Operation, type OperationTable } from '../operation.js';
 import { protocolAt } from '../protocol/protocol.js';
@@ -61,7 +61,7 @@ function vote({ payload: { proposal: id, approve }, body: { sender }, state, blo
   const record = proposalOf(state, id);
   if (!isValidatorInForce(state, block, sender))
     throw new Refusal('NotPermitted', `account ${accountOf(state, sender).name} is no validator of the set in force; only those vote`);
-  if (record.state !== 'Voting' || block.timestamp >= record.closesAt)
+  if (record.state !== 'Voting' || block.timestamp >= endOf(state, record.closesAt, CLOSE_DUE, id))
     throw new Refusal('TooLate', `the vote on proposal ${id} closed at ${new Date(record.closesAt).toISOString()}, or was decided before; it is ${record.state}`);
   if (record.votes[sender] === approve) {
     const reason = `this validator ${approve ? 'approved' : 'rejected'} proposal ${id} already; one vote counts for each`;

@@ -3,7 +3,7 @@ import { formatAmount } from '../../../api/amounts.js';
 import { sha256OfJson } from '../../../crypto/canonicalJson.js';
 import type { Offence, SlashRecord } from '../../economyTypes.js';
 import { move, shares } from '../accounts/money.js';
-import { schedule } from '../due/due.js';
+import { endOf, schedule } from '../due/due.js';
 import { Refusal } from '../ledgerError.js';
 import type { BlockContext } from '../operation.js';
 import { liableStake, nodesBehind, seize } from '../staking/liability.js';
@@ -89,7 +89,7 @@ export function appealSlash(
   if (record.account !== appellant)
     throw new Refusal('NotPermitted', `only account ${record.account}, whose stake was taken, can appeal slash ${id}`);
   if (record.caseId !== null) throw new Refusal('Exists', `slash ${id} was appealed in case ${record.caseId}`);
-  if (record.state !== 'Held' || timestamp > record.appealUntil)
+  if (record.state !== 'Held' || timestamp > endOf(state, record.appealUntil, SLASH_DUE, id))
     throw new Refusal('TooLate', `slash ${id} could be appealed until ${new Date(record.appealUntil).toISOString()}; it is ${record.state}`);
   const appealed: SlashRecord = { ...record, state: 'Appealed', caseId };
   state.write(slashKey(id), appealed);

@@ -52,13 +52,20 @@ function mustKeepEnough(state: Overlay, block: BlockContext, { sender, name, lef
   );
 }
 
+/** As it will be postponed (ADR 33). */
+function afterHalts(state: Overlay, entry: UnbondingRecord): UnbondingRecord {
+  const { id, account, releaseAt, askedFor } = entry;
+  const ms = haltedSince(state, { at: releaseAt }, UNBONDING_DUE, `${account}.${id}`);
+  return { ...entry, releaseAt: releaseAt + ms, ...(askedFor === undefined ? {} : { askedFor: askedFor + ms }) };
+}
+
 /** What was on its way out when the claim was made stays at least so long. One that came later keeps nothing, or somebody with ever new ones could keep all stake for good. */
 export function keepLiable(state: Overlay, account: string, { opened, until }: { opened: number; until: number }): void {
   for (const entry of unbondingOf(state, account)) {
-    const { releaseAt, askedFor = releaseAt } = entry;
+    const { releaseAt, askedFor = releaseAt } = afterHalts(state, entry);
+    if (releaseAt >= until || askedFor < opened) continue;
     const due = `${account}.${entry.id}`;
-    if (askedFor < opened || releaseAt + haltedSince(state, { at: releaseAt }, UNBONDING_DUE, due) >= until) continue;
-    unschedule(state, { at: releaseAt }, UNBONDING_DUE, due);
+    unschedule(state, { at: entry.releaseAt }, UNBONDING_DUE, due);
     state.write(unbondingKey(account, entry.id), { ...entry, releaseAt: until, askedFor } satisfies UnbondingRecord);
     schedule(state, { at: until }, UNBONDING_DUE, due);
   }
@@ -67,12 +74,11 @@ export function keepLiable(state: Overlay, account: string, { opened, until }: {
 /** Another account has what is on its way out, and answers with it. */
 export function passOnUnbonding(state: Overlay, from: string, to: string): void {
   for (const entry of unbondingOf(state, from)) {
-    const moment = { at: entry.releaseAt };
-    const releaseAt = entry.releaseAt + haltedSince(state, moment, UNBONDING_DUE, `${from}.${entry.id}`);
-    unschedule(state, moment, UNBONDING_DUE, `${from}.${entry.id}`);
+    const passed: UnbondingRecord = { ...afterHalts(state, entry), account: to };
+    unschedule(state, { at: entry.releaseAt }, UNBONDING_DUE, `${from}.${entry.id}`);
     state.remove(unbondingKey(from, entry.id));
-    state.write(unbondingKey(to, entry.id), { ...entry, account: to, releaseAt } satisfies UnbondingRecord);
-    schedule(state, { at: releaseAt }, UNBONDING_DUE, `${to}.${entry.id}`);
+    state.write(unbondingKey(to, entry.id), passed);
+    schedule(state, { at: passed.releaseAt }, UNBONDING_DUE, `${to}.${entry.id}`);
   }
 }
 
