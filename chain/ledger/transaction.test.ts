@@ -4,7 +4,7 @@ import { canonicalJson } from '../../crypto/canonicalJson.js';
 import { MAX_VALIDITY, type TransactionBody, type TransactionType } from '../types.js';
 import { LedgerError } from './ledgerError.js';
 import { encodeTransaction, MAX_TRANSACTION_BYTES, parseTransaction, signTransaction, transactionId } from './transaction.js';
-import { TransactionReader } from './transactionReader.js';
+import { keyOfText, TransactionReader } from './transactionReader.js';
 import { samplePayloads } from './testing/samplePayloads.js';
 import { keyOf } from './testing/testGenesis.js';
 
@@ -168,6 +168,16 @@ describe('TransactionReader', () => {
     expect(reader.read(nested)).toMatchObject({ raw: nested });
     expect(reader.read(nested)).not.toBe(reader.read(nested));
     expect(reader.read(plain)).toBe(reader.read(plain));
+  });
+
+  it('finds long ones by their hash, and takes none for another that has the same', () => {
+    const { facts, verdict } = samplePayloads['admission.verdict']();
+    const long = signed('admission.verdict', { payload: { facts, verdict: { ...verdict, pad: `${'x'.repeat(17_000)}\ufffd` } } });
+    const reader = new TransactionReader();
+    expect(reader.read(long)).toBe(reader.read(long));
+    const illFormed = long.replace('\ufffd', '\ud800');
+    expect([keyOfText(long).length, keyOfText(illFormed)]).toEqual([64, keyOfText(long)]);
+    expect(reader.read(illFormed)).toBeInstanceOf(LedgerError);
   });
 
   it('forgets rather than grows', () => {

@@ -3,6 +3,7 @@ import { LRUCache } from 'lru-cache';
 import { weightOfJson } from '../../api/weightOfJson.js';
 import { verifyEd25519, verifyEd25519Async } from '../../crypto/ed25519.js';
 import { fromHex, toHex } from '../../crypto/encoding.js';
+import { sha256Hex } from '../../crypto/hash.js';
 import { transactionMessage } from '../signedMessages.js';
 import type { SignedTransaction } from '../types.js';
 import { LedgerError } from './ledgerError.js';
@@ -21,6 +22,11 @@ const ENTRY_OVERHEAD = 512;
 /** Signatures over batches; each stands for many transactions. */
 const KEPT_BATCHES = 4_096;
 
+/** V8 hashes a longer string by its length alone: in a Map, each would be compared with all others of that length. */
+const LONGEST_HASHED = 16_383;
+/** To find a transaction by in a Map. Texts that are not well-formed UTF-16 can share one with others. */
+export const keyOfText = (raw: string): string => (raw.length > LONGEST_HASHED ? sha256Hex(raw) : raw);
+
 /** A memory of pure results: dropping it changes no answer. Read transactions are shared, so they must not be changed. */
 export class TransactionReader {
   /** Good ones only: an Error keeps alive whatever its stack knew, such as the whole request. */
@@ -30,17 +36,17 @@ export class TransactionReader {
 
   /** `maxCharacters` = how many characters of raw transactions are kept as read. */
   constructor(maxCharacters = DEFAULT_CACHE_CHARACTERS) {
-    this.#known = new LRUCache({ maxSize: maxCharacters, sizeCalculation: (_result, raw) => weightOfJson(raw) + ENTRY_OVERHEAD });
+    this.#known = new LRUCache({ maxSize: maxCharacters, sizeCalculation: ({ raw }) => weightOfJson(raw) + ENTRY_OVERHEAD });
   }
 
   /** The transaction if its shape and signature are good. */
   read(raw: string): ReadTransaction | LedgerError {
-    return this.#known.get(raw) ?? this.#remember(raw, (read) => this.#verify(read));
+    return this.#recall(raw) ?? this.#remember(raw, (read) => this.#verify(read));
   }
 
   /** The same with the signature checked on the thread pool; `read` then has a good one in memory. */
   async readAsync(raw: string): Promise<ReadTransaction | LedgerError> {
-    const known = this.#known.get(raw);
+    const known = this.#recall(raw);
     if (known) return known;
     const parsed = parse(raw);
     if (parsed instanceof LedgerError) return parsed;
@@ -50,12 +56,17 @@ export class TransactionReader {
 
   /** RFC 9162 leaf hash, from memory where it was read. */
   leafOf(raw: string): Uint8Array {
-    return this.#known.get(raw)?.leaf ?? leafHashOfText(raw);
+    return this.#recall(raw)?.leaf ?? leafHashOfText(raw);
   }
 
   /** Gives the memory back. */
   forget(): void {
     this.#known.clear();
+  }
+
+  #recall(raw: string): ReadTransaction | undefined {
+    const known = this.#known.get(keyOfText(raw));
+    return known?.raw === raw ? known : undefined;
   }
 
   /** One signature over a batch is checked once for all that are in it. */
@@ -84,7 +95,7 @@ export class TransactionReader {
   ): ReadTransaction | LedgerError {
     if (parsed instanceof LedgerError) return parsed;
     if (!verified(parsed)) return badSignature(parsed);
-    this.#known.set(raw, parsed);
+    this.#known.set(keyOfText(raw), parsed);
     return parsed;
   }
 }

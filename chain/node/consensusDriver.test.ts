@@ -223,7 +223,8 @@ describe('ConsensusDriver', () => {
     }
     driver.start();
     await vi.waitFor(() => expect(events).toHaveLength(6));
-    expect(events.slice(1)).toEqual([true, false, true, true, false].map((ok, token) => ({ type: 'ProposalValidated', token, ok })));
+    // What is refused is refused before anything is read.
+    expect(events.slice(1)).toEqual(([[1, false], [4, false], [0, true], [2, true], [3, true]] as const).map(([token, ok]) => ({ type: 'ProposalValidated', token, ok })));
     expect(calls).toEqual(['invalid 1: block 1 names proposer 2, that of round 0 is 1', 'invalid 1: block 1 names proposer 1, that of round 2 is 3']);
     await chain.exclusive(async () => undefined);
     expect(accused).toMatchObject([{ from: 1, payload: { round: 0 } }]);

@@ -13,6 +13,7 @@ import type { Channel } from './links/channels.js';
 import { NodeError, reasonOf } from './nodeError.js';
 import { encodePeerMessage } from './peerMessages.js';
 import type { ProposalMaker } from './proposalMaker.js';
+import { readAhead } from './readAhead.js';
 
 /** Proposals of the present height that were executed and may be decided. */
 const KEPT_EXECUTIONS = 8;
@@ -250,14 +251,14 @@ export class ConsensusDriver {
     let ok = this.#executed.has(digest);
     try {
       if (!ok) {
-        await Promise.all(block.transactions.map((raw) => this.chain.reader.readAsync(raw)));
-        if (!this.#isCurrent(height)) return;
         if (!prepared) {
           mustNameItsProposer(block, round, this.chain.setAt(height).set.validators.length);
           const aheadMs = block.header.timestamp - Date.now();
           this.hooks.timed(block.header.proposer, aheadMs);
           if (aheadMs > MAX_CLOCK_AHEAD_MS) return this.dispatch({ type: 'ProposalValidated', token, ok: false });
         }
+        await readAhead(this.chain.reader, block.transactions, () => this.#isCurrent(height));
+        if (!this.#isCurrent(height)) return;
         this.#remember(this.chain.check(block, prepared ? undefined : endAfter(this.chain.genesis.consensus.maxTimeoutMs, () => performance.now())));
         ok = true;
       }

@@ -61,7 +61,7 @@ const decoders: [what: string, samples: Uint8Array[], decode: (bytes: Buffer) =>
   ['records on a link', recordsOf(), (bytes) => new Reassembler().push(bytes), LinkError],
   ['a stream of records', [Buffer.concat(recordsOf().map((record) => frameRecord(record)))], (bytes) => new RecordReader().push(bytes), LinkError],
   ['a handshake', [createNoise({ initiator: true, staticKey: hash, prologue: utf8('p') }).writeMessage(new Uint8Array(0))], (bytes) => createNoise({ initiator: false, staticKey: hash, prologue: utf8('p') }).readMessage(bytes), NoiseError],
-  ['a link certificate', [encodeLinkCertificate(certifyLink(network.chainId, ours!, hash, 5))], (bytes) => checkLinkCertificate(bytes, hash, network.chainId, set.validators), LinkError],
+  ['a link certificate', [encodeLinkCertificate(certifyLink(network.chainId, ours!, hash, 5))], (bytes) => checkLinkCertificate(bytes, hash, { chainId: network.chainId, allowed: set.validators }), LinkError],
   ['a log on the disk', [encodeLog([utf8('one'), utf8('two')])], parseLog, LinkError],
   ['a stream of events', [utf8(`: alive\n\nevent: block\nid: 1\ndata: ${JSON.stringify(block)}\n\n`)], (bytes) => new SseParser(100_000).push(bytes.toString('latin1')), SseError],
   [

@@ -3,6 +3,7 @@ import { performance } from 'node:perf_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { PATIENCE_MS } from '../patience.js';
 import { selectTransactions } from '../ledger/selectTransactions.js';
+import { keyOfText } from '../ledger/transactionReader.js';
 import { stateKeys } from '../types.js';
 import { shareTime } from './blockTime.js';
 import type { ChainState, ExecutedBlock } from './chainState.js';
@@ -69,10 +70,11 @@ export class ProposalMaker {
     const shrink = 4 ** Math.min(round, 10);
     const transactions = Math.max(1, Math.floor(maxBlockTransactions / shrink));
     const chosen = this.pool.inTurns({ transactions, bytes: Math.max(maxBlockBytes / shrink, 512 * 1024) });
-    const byRaw = new Map(verdictsFirst(chosen).map((entry) => [entry.raw, entry]));
-    const selection = selectTransactions(state, byRaw.keys(), { genesis, height: height + 1, isKnown, transactionReader: reader });
-    for (const { raw, error } of selection.dropped) this.#drop(byRaw.get(raw)!.id, error.message);
-    return selection.transactions.map((raw) => byRaw.get(raw)!);
+    const byText = new Map(chosen.map((entry) => [keyOfText(entry.raw), entry]));
+    const entryOf = (raw: string): Waiting => byText.get(keyOfText(raw))!;
+    const selection = selectTransactions(state, verdictsFirst(chosen).map(({ raw }) => raw), { genesis, height: height + 1, isKnown, transactionReader: reader });
+    for (const { raw, error } of selection.dropped) this.#drop(entryOf(raw).id, error.message);
+    return selection.transactions.map(entryOf);
   }
 }
 

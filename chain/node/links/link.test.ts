@@ -6,7 +6,8 @@ import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { generateX25519 } from '../../../crypto/x25519.js';
 import { testSet } from '../testing/testSet.js';
 import { Link, LINK_TIMINGS, type LinkHandlers } from './link.js';
-import { certifyLink, encodeLinkCertificate } from './linkCertificate.js';
+import { certifyLink, checkLinkCertificate, encodeLinkCertificate } from './linkCertificate.js';
+import { RecordReader } from './recordReader.js';
 import { TimeShare } from './timeShare.js';
 
 const { chainId, set, keys } = testSet(2);
@@ -19,11 +20,13 @@ class MemorySocket extends EventEmitter {
   /** What is written meanwhile arrives in one piece. */
   gathered: Uint8Array[] | undefined;
   setNoDelay = (): void => undefined;
-  pause = (): void => undefined;
+  pause = (): this => this;
   resume = (): void => undefined;
   cork = (): void => undefined;
   uncork = (): void => undefined;
-  destroy = (): void => undefined;
+  destroy = vi.fn();
+  /** As when the other end reads nothing. */
+  destroySoon = (): void => undefined;
   write(bytes: Uint8Array): boolean {
     if (this.gathered) return this.gathered.push(bytes) > 0;
     this.other!.emit('data', Buffer.from(bytes));
@@ -31,15 +34,16 @@ class MemorySocket extends EventEmitter {
   }
 }
 
-/** The first has dialled the second. */
-function linked(message: LinkHandlers['message'] = () => undefined, time = new TimeShare()) {
+/** The first has dialled the second. `isHeldBack`: what it writes from the handshake's last message on is gathered. */
+function linked(message: LinkHandlers['message'] = () => undefined, time = new TimeShare(), isHeldBack = false) {
   const sockets = [new MemorySocket(), new MemorySocket()] as const;
   [sockets[0].other, sockets[1].other] = [sockets[1], sockets[0]];
   const handlers: LinkHandlers = { mayBegin: () => true, ready: () => undefined, message, stalled: () => undefined, closed: () => undefined, otherRun: () => undefined, timeOf: () => time };
+  const holdingBack = { ...handlers, timeOf: () => ((sockets[0].gathered ??= []), new TimeShare()) };
   const end = (self: number, expected: number | undefined): Link => {
     const { privateKey, publicKey } = generateX25519();
     const certificate = encodeLinkCertificate(certifyLink(chainId, keys[self]!, publicKey, 1));
-    return new Link(sockets[self] as unknown as Socket, { chainId, allowed: set.validators, staticKey: privateKey, certificate, timings: LINK_TIMINGS }, expected, handlers);
+    return new Link(sockets[self] as unknown as Socket, { chainId, allowed: set.validators, staticKey: privateKey, certificate, timings: LINK_TIMINGS }, expected, isHeldBack && self === 0 ? holdingBack : handlers);
   };
   const answering = end(1, undefined);
   const asking = end(0, 1);
@@ -123,6 +127,39 @@ it('has no more time for a peer because it links anew', () => {
     return messages;
   });
   expect(heard).toEqual([4, 3, 0]);
+});
+
+it.each([['hears nothing yet of a peer that owes time, not even what came with its handshake', 6, true], ['takes no link from a peer that owes seconds', 12, false]])('%s', (_, turns, isLinked) => {
+  vi.spyOn(performance, 'now').mockReturnValue(turns * 250);
+  onTestFinished(() => void vi.restoreAllMocks());
+  const time = new TimeShare();
+  for (let turn = 0; turn < turns; turn++) time.took(turn * 250, (turn + 1) * 250);
+  const message = vi.fn();
+  const { asking, answering, sockets } = linked(message, time, true);
+  asking.send('bulk', Uint8Array.of(1));
+  sockets[1].emit('data', Buffer.concat(sockets[0].gathered!));
+  expect([answering.ready, message.mock.calls]).toEqual([isLinked, []]);
+});
+
+it('keeps nothing that comes after it was closed for another run, and ends though the other end reads nothing', () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers().restoreAllMocks());
+  const { answering, sockets } = linked();
+  sockets[1].gathered = [];
+  answering.closeForOtherRun(answering.certificate, new Error('a later run has linked'));
+  const kept = vi.spyOn(RecordReader.prototype, 'push');
+  sockets[1].emit('data', Buffer.alloc(1_000));
+  expect([kept.mock.calls, sockets[1].destroy.mock.calls]).toEqual([[], []]);
+  vi.advanceTimersByTime(1_000);
+  expect(sockets[1].destroy).toHaveBeenCalled();
+});
+
+it('parses no long certificate', () => {
+  const staticKey = generateX25519().publicKey;
+  const certificate = encodeLinkCertificate(certifyLink(chainId, keys[0]!, staticKey, Number.MAX_SAFE_INTEGER));
+  const check = (spaces: number) => checkLinkCertificate(Buffer.concat([certificate, Buffer.alloc(spaces, ' ')]), staticKey, { chainId, allowed: set.validators });
+  expect(check(400).index).toBe(0);
+  expect(() => check(1_000)).toThrow('more than 1024 bytes');
 });
 
 it('hears others while a peer takes at last all that has waited for it', async () => {

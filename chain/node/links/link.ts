@@ -31,6 +31,10 @@ const PONG = 2;
 const REKEY = 3;
 /** Followed by the link certificate of another run with the key of the validator that is told. */
 const OTHER_RUN = 4;
+/** For a last message to leave. */
+const LINGER_MS = 1_000;
+/** Of waiting, beyond which a peer gets no new link. With one link it cannot come to owe more than a second. */
+const MOST_OWED_MS = 2_000;
 
 export interface LocalIdentity {
   chainId: string;
@@ -155,14 +159,16 @@ export class Link {
     this.handlers.closed(this, reason);
   }
 
-  /** Shows the other end that its key is in use by another run, and closes once that is sent. */
+  /** Shows the other end that its key is in use by another run, and closes once that is sent, or soon. */
   closeForOtherRun(certificate: Uint8Array, reason: Error): void {
     if (this.#closed) return;
     this.send('control', Buffer.concat([Uint8Array.of(OTHER_RUN), certificate]));
-    this.#end(reason, () => this.socket.destroySoon());
+    this.#end(reason, () => this.socket.pause().destroySoon());
+    setTimeout(() => this.socket.destroy(), LINGER_MS).unref();
   }
 
   #received(chunk: Buffer): void {
+    if (this.#closed) return;
     const records = this.#reader.push(chunk);
     if (!this.#greeted && this.expected === undefined && (this.#reader.announcedLength() ?? FIRST_MESSAGE_BYTES) !== FIRST_MESSAGE_BYTES && records.length === 0) {
       return this.close(new LinkError('BadRecord', 'what arrived is no handshake'));
@@ -174,7 +180,8 @@ export class Link {
   #work(): void {
     const began = performance.now();
     let now = began;
-    for (; this.#arrived.length > 0 && !this.#closed && now - began < TURN_MS; now = performance.now()) this.#read(this.#arrived.shift()!);
+    // A turn ends with the handshake: then it is known what the peer has had.
+    for (const time = this.#time; this.#arrived.length > 0 && !this.#closed && now - began < TURN_MS && this.#time === time; now = performance.now()) this.#read(this.#arrived.shift()!);
     const wait = this.#time.took(began, now);
     if (this.#closed || (wait < 1 && this.#arrived.length === 0)) return;
     this.socket.pause();
@@ -207,7 +214,7 @@ export class Link {
     const certificate = this.#noise.readMessage(record);
     const last = this.initiator ? frameRecord(this.#noise.writeMessage(this.local.certificate)) : undefined;
     const done = this.#noise.done!;
-    const { index, startedAt } = checkLinkCertificate(certificate, done.remoteStatic, this.local.chainId, this.local.allowed);
+    const { index, startedAt } = checkLinkCertificate(certificate, done.remoteStatic, this.local, (claimed) => this.#mayLink(claimed));
     if (this.expected !== undefined && index !== this.expected) {
       throw new LinkError('WrongPeer', `validator ${index} answered at the address of validator ${this.expected}`);
     }
@@ -220,6 +227,12 @@ export class Link {
     if (last) return void this.socket.write(last);
     this.#open();
     this.send('control', Uint8Array.of(PONG));
+  }
+
+  /** Before its signatures are checked: a link costs milliseconds, and one key can ask for hundreds a second. */
+  #mayLink(index: number): void {
+    const now = performance.now();
+    if (this.handlers.timeOf(index).took(now, now) > MOST_OWED_MS) throw new LinkError('Busy', 'it has had more than its share of time, and links again');
   }
 
   #open(): void {

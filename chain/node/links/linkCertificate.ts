@@ -59,13 +59,19 @@ export function encodeLinkCertificate(certificate: LinkCertificate): Uint8Array 
   return utf8(JSON.stringify(certificate));
 }
 
-/** Position of the validator at the other end among those who may link. Cheap checks first, the pairing last. Throws LinkError 'BadCertificate' or 'NotAllowed'. */
-export function checkLinkCertificate(bytes: Uint8Array, remoteStatic: string, chainId: string, allowed: readonly (Validator | undefined)[]): { index: number; startedAt: number } {
+/** Position of the validator at the other end among those who may link. Cheap checks first, the pairing last. Throws LinkError 'BadCertificate' or 'NotAllowed', and what `mayLink` throws. */
+export function checkLinkCertificate(
+  bytes: Uint8Array,
+  remoteStatic: string,
+  { chainId, allowed }: { chainId: string; allowed: readonly (Validator | undefined)[] },
+  mayLink?: (index: number) => void,
+): { index: number; startedAt: number } {
   const certificate = decode(bytes);
   if (certificate.staticKey !== remoteStatic) throw new LinkError('BadCertificate', 'the certificate is for another static key than the channel has');
   const index = allowed.findIndex((validator) => validator?.ed25519PublicKey === certificate.validator);
   const validator = allowed[index];
   if (!validator) throw new LinkError('NotAllowed', `${certificate.validator} may not link: it is no validator of this chain, or not any more, or this node is too far behind to know it (docs/operations/parties.md#start-far-behind)`);
+  mayLink?.(index);
   mustBeSigned(certificate, chainId, validator);
   return { index, startedAt: certificate.startedAt };
 }
@@ -88,7 +94,11 @@ function mustBeSigned(certificate: LinkCertificate, chainId: string, validator: 
   }
 }
 
+/** One has under 600; it comes from anybody, and parsed, JSON can take thirty times its length. */
+const MAX_BYTES = 1_024;
+
 function decode(bytes: Uint8Array): LinkCertificate {
+  if (bytes.length > MAX_BYTES) throw new LinkError('BadCertificate', `malformed link certificate: it has more than ${MAX_BYTES} bytes`);
   try {
     return shape(JSON.parse(fromUtf8(bytes)), 'certificate');
   } catch (cause) {
