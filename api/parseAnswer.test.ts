@@ -9,3 +9,10 @@ it('a long answer is read whatever its texts hold, and not where it holds nothin
   expect(parseAnswer(many(400_000, '{}'))).toHaveLength(400_000);
   for (const item of ['{}', '0']) expect(() => parseAnswer(many(1_100_000, item))).toThrow('it holds more than 1000000 values');
 });
+
+it('is read with some long member names, and with any number of long values, but not with many such names', () => {
+  const long = JSON.stringify(`"${'x'.repeat(16_383)}`);
+  expect(parseAnswer(many(200, `{${long}:0}`))).toHaveLength(200);
+  expect(parseAnswer(many(300, `{"a":${long},"b":0}`))).toHaveLength(300);
+  expect(() => parseAnswer(many(300, `{${long} :0}`))).toThrow('too many member names of more than 16383 characters');
+});

@@ -2,6 +2,10 @@
 
 /** Members count twice, for their name. The longest true answers have a third of them, for most of what is in them are hashes and texts. */
 const MOST_VALUES = 1_000_000;
+/** V8 keeps all member names in one table, and compares a longer one with every other of its length: 4,000 took 42 s. */
+const LONG_NAME = 16_383;
+/** Their number times their characters: as much as 4 MiB can hold. */
+const MOST_COMPARED = 2 ** 30;
 
 const [QUOTE, COMMA, COLON, BRACKET, BACKSLASH, BRACE] = [...'",:[\\{'].map((character) => character.charCodeAt(0));
 
@@ -9,18 +13,36 @@ export class TooManyValues extends SyntaxError {}
 
 /** Throws SyntaxError. A million values can also take a second: who has others waiting allows fewer. */
 export function parseAnswer(text: string, most = MOST_VALUES): unknown {
-  if (text.length > most && hasMoreValues(text, most)) throw new TooManyValues(`it holds more than ${most} values`);
+  if (text.length > most) {
+    const { values, compared } = costOf(text, most);
+    if (values > most) throw new TooManyValues(`it holds more than ${most} values`);
+    if (compared > MOST_COMPARED) throw new SyntaxError(`it holds too many member names of more than ${LONG_NAME} characters`);
+  }
   return JSON.parse(text);
 }
 
-function hasMoreValues(text: string, most: number): boolean {
-  let values = 0;
-  let isText = false;
+/** Of JSON. For as long as what is parsed of it is kept, such a name slows the parsing of others. */
+export const hasLongName = (text: string): boolean => text.length > LONG_NAME && costOf(text, Infinity).compared > 0;
+
+/** Counts no further than `most` values. */
+function costOf(text: string, most: number): { values: number; compared: number } {
+  let [values, longNames, characters, lastText] = [0, 0, 0, 0];
   for (let at = 0; at < text.length && values <= most; at++) {
     const character = text.charCodeAt(at);
-    if (character === QUOTE) isText = !isText;
-    else if (isText) at += character === BACKSLASH ? 1 : 0;
-    else if (character === COMMA || character === COLON || character === BRACKET || character === BRACE) values += 1;
+    if (character === QUOTE) {
+      lastText = lengthOfText(text, at + 1);
+      at += lastText + 1;
+    } else if (character === COMMA || character === COLON || character === BRACKET || character === BRACE) values += 1;
+    if (character !== COLON || lastText <= LONG_NAME) continue;
+    longNames += 1;
+    characters += lastText;
   }
-  return values > most;
+  return { values, compared: longNames * characters };
+}
+
+/** As it is written, up to its closing quote. */
+function lengthOfText(text: string, from: number): number {
+  let at = from;
+  while (at < text.length && text.charCodeAt(at) !== QUOTE) at += text.charCodeAt(at) === BACKSLASH ? 2 : 1;
+  return at - from;
 }

@@ -1,5 +1,5 @@
 // HTTP to one validator: connections kept alive, answers bounded in size and time, errors with a code.
-import type { Agent, ClientRequest, IncomingMessage } from 'node:http';
+import type { Agent, IncomingMessage } from 'node:http';
 import https from 'node:https';
 import { http, refuseUpgrade } from '../../api/http.js';
 import { parseAnswer } from '../../api/parseAnswer.js';
@@ -53,6 +53,8 @@ export interface Answer {
   body: unknown;
 }
 
+type GiveUp = (reason: Error) => void;
+
 const MAX_SOCKETS = 32;
 const MAX_ANSWER_BYTES = 16 * 1024 * 1024;
 
@@ -81,14 +83,14 @@ export class Transport {
   /** Any status is an answer; what is no JSON, too large or too late is a TransportError. */
   async request(request: Request): Promise<Answer> {
     // Not by a signal of its own: listening to one costs much of what a request does.
-    let sent: ClientRequest | undefined;
+    let giveUp: GiveUp | undefined;
     let late = false;
     const callOff = whenLate(request.timeoutMs, request.inflow?.arrived, () => {
       late = true;
-      sent?.destroy(new Error('late'));
+      giveUp?.(new Error('late'));
     });
     try {
-      const response = await this.#send(request, (begun) => (sent = begun));
+      const response = await this.#send(request, (begun) => (giveUp = begun));
       if (request.inflow) response.on('data', request.inflow.count);
       const text = await readText(response);
       return { status: response.statusCode ?? 0, body: parse(text, request.path) };
@@ -128,12 +130,25 @@ export class Transport {
     this.#agent.destroy();
   }
 
-  #send(request: Request, begun?: (sent: ClientRequest) => void): Promise<IncomingMessage> {
+  #send(request: Request, begun?: (giveUp: GiveUp) => void): Promise<IncomingMessage> {
     const { method = 'GET', path, body, signal } = request;
     const headers = body === undefined ? request.headers : { 'content-type': 'application/json', 'content-length': Buffer.byteLength(body) };
     return new Promise((resolve, reject) => {
-      const sent = this.#client.request(new URL(path, this.#base), { method, headers, signal, agent: this.#agent }, resolve);
-      begun?.(sent);
+      const sent = this.#client.request(new URL(path, this.#base), { method, headers, signal, agent: this.#agent }, (response) => {
+        // Answered unread, it would keep its connection for ever, and 32 such all others waiting.
+        resolve(response.once('end', () => sent.writableFinished || sent.destroy()));
+      });
+      // One that waits for a connection says only when it gets one that it was given up.
+      const giveUp: GiveUp = (reason) => {
+        sent.destroy(reason);
+        reject(reason);
+      };
+      begun?.(giveUp);
+      if (signal && Object.keys(this.#agent.requests).length > 0) {
+        const aborted = () => giveUp(signal.reason as Error);
+        signal.addEventListener('abort', aborted, { once: true });
+        sent.once('close', () => signal.removeEventListener('abort', aborted));
+      }
       refuseUpgrade(sent);
       sent.on('error', (error: NodeJS.ErrnoException) => {
         // The validator closed a kept connection just as it was taken up again: nothing was received, a new one is tried.

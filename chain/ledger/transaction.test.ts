@@ -1,10 +1,11 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { canonicalJson } from '../../crypto/canonicalJson.js';
+import { keyOfText } from '../../crypto/keyOfText.js';
 import { MAX_VALIDITY, type TransactionBody, type TransactionType } from '../types.js';
 import { LedgerError } from './ledgerError.js';
 import { encodeTransaction, MAX_TRANSACTION_BYTES, parseTransaction, signTransaction, transactionId } from './transaction.js';
-import { keyOfText, TransactionReader } from './transactionReader.js';
+import { TransactionReader } from './transactionReader.js';
 import { samplePayloads } from './testing/samplePayloads.js';
 import { keyOf } from './testing/testGenesis.js';
 
@@ -178,6 +179,14 @@ describe('TransactionReader', () => {
     const illFormed = long.replace('\ufffd', '\ud800');
     expect([keyOfText(long).length, keyOfText(illFormed)]).toEqual([64, keyOfText(long)]);
     expect(reader.read(illFormed)).toBeInstanceOf(LedgerError);
+  });
+
+  it('keeps none with a long member name, which would slow the parsing of every other of its length', () => {
+    const { facts, verdict } = samplePayloads['admission.verdict']();
+    const named = signed('admission.verdict', { payload: { facts, verdict: { ...verdict, ['x'.repeat(16_384)]: 1 } } });
+    const reader = new TransactionReader();
+    expect(reader.read(named)).toMatchObject({ raw: named });
+    expect(reader.read(named)).not.toBe(reader.read(named));
   });
 
   it('forgets rather than grows', () => {

@@ -1,9 +1,10 @@
 // Parses and verifies raw transactions once: between mempool, proposal and block each is seen several times.
 import { LRUCache } from 'lru-cache';
+import { hasLongName } from '../../api/parseAnswer.js';
 import { weightOfJson } from '../../api/weightOfJson.js';
 import { verifyEd25519, verifyEd25519Async } from '../../crypto/ed25519.js';
 import { fromHex, toHex } from '../../crypto/encoding.js';
-import { sha256Hex } from '../../crypto/hash.js';
+import { keyOfText } from '../../crypto/keyOfText.js';
 import { transactionMessage } from '../signedMessages.js';
 import type { SignedTransaction } from '../types.js';
 import { LedgerError } from './ledgerError.js';
@@ -21,11 +22,6 @@ const DEFAULT_CACHE_CHARACTERS = 32 * 1024 * 1024;
 const ENTRY_OVERHEAD = 512;
 /** Signatures over batches; each stands for many transactions. */
 const KEPT_BATCHES = 4_096;
-
-/** V8 hashes a longer string by its length alone: in a Map, each would be compared with all others of that length. */
-const LONGEST_HASHED = 16_383;
-/** To find a transaction by in a Map. Texts that are not well-formed UTF-16 can share one with others. */
-export const keyOfText = (raw: string): string => (raw.length > LONGEST_HASHED ? sha256Hex(raw) : raw);
 
 /** A memory of pure results: dropping it changes no answer. Read transactions are shared, so they must not be changed. */
 export class TransactionReader {
@@ -95,7 +91,7 @@ export class TransactionReader {
   ): ReadTransaction | LedgerError {
     if (parsed instanceof LedgerError) return parsed;
     if (!verified(parsed)) return badSignature(parsed);
-    this.#known.set(keyOfText(raw), parsed);
+    if (!hasLongName(raw)) this.#known.set(keyOfText(raw), parsed);
     return parsed;
   }
 }

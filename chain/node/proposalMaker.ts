@@ -1,9 +1,9 @@
 // Makes the block that this validator proposes: a moment's gathering, the verdicts that placements rest on, then what waits of each sender in turn, executed as far as the time goes.
 import { performance } from 'node:perf_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { keyOfText } from '../../crypto/keyOfText.js';
 import { PATIENCE_MS } from '../patience.js';
 import { selectTransactions } from '../ledger/selectTransactions.js';
-import { keyOfText } from '../ledger/transactionReader.js';
 import { stateKeys } from '../types.js';
 import { shareTime } from './blockTime.js';
 import type { ChainState, ExecutedBlock } from './chainState.js';

@@ -4,6 +4,7 @@ import { boundedCache } from '../../api/boundedCache.js';
 import type { EncCluster } from '../../api/index.js';
 import { RUNTIME_LABELS } from '../../api/labels.js';
 import { enforcedByNetwork } from '../../api/networkEnforces.js';
+import { hashOfJson } from '../../chain/client/hashOfJson.js';
 import type { ChainClient } from '../../chain/client/types.js';
 import { enforcingCluster } from '../../policy/enforcingCluster.js';
 import type { AdmissionFacts, PolicySet } from '../../policy/types.js';
@@ -73,7 +74,8 @@ function changeOf(code: Change['code'], policy: NetworkPolicy, trace: Pick<Trace
 /** Pods that ask the same are answered alike; `asked`: keys of the labels that matter. Without them an expression may read anything of the pod and its data, and who made it. */
 function questionOf({ data, pod, user }: AdmissionFacts, asked: ReadonlySet<string> | undefined): string {
   const sender = asked ? [...asked].map((key) => pod!.labels[key] ?? null) : [pod, user, data!.destinationRegions];
-  return JSON.stringify([data!.classification, data!.sourceRegion, data!.operationType, sender, data!.regulations, data!.agreements]);
+  // Hashed: a Map compares a key of over 16 KiB with all others of its length.
+  return hashOfJson(JSON.stringify([data!.classification, data!.sourceRegion, data!.operationType, sender, data!.regulations, data!.agreements]));
 }
 
 /** Each pod's question is the same until the policies change, and a busy namespace asks for all of them every moment. */

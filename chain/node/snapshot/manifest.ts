@@ -1,4 +1,5 @@
 // What a snapshot of the ledger's state says of itself, and how all of it is checked from the genesis alone: no peer has to be believed.
+import { keyOfText } from '../../../crypto/keyOfText.js';
 import { fromHex, isHex, toHex } from '../../../crypto/encoding.js';
 import { SparseMerkleTree } from '../../../crypto/sparseMerkleTree.js';
 import { isSamePart, partOfKey, rootOfParts, type TreePart } from '../../../crypto/treeParts.js';
@@ -138,7 +139,7 @@ export function verifyPart({ header, depth, parts, steps }: SnapshotManifest, in
   const records = shaped(recordsShape, value, `part ${index}`);
   const stranger = records.find(([key]) => partOfKey(key, depth) !== index);
   if (stranger) throw bad(`part ${index} of the state at block ${header.height} holds "${stranger[0].slice(0, 80)}", which belongs elsewhere`);
-  if (new Set(records.map(([key]) => key)).size !== records.length) throw bad(`part ${index} of the state at block ${header.height} holds a record twice`);
+  if (new Set(records.map(([key]) => keyOfText(key))).size !== records.length) throw bad(`part ${index} of the state at block ${header.height} holds a record twice`);
   if (!isSamePart(SparseMerkleTree.fromEntries(records).part(depth, index), parts[index]!)) throw bad(`part ${index} is not the state at block ${header.height}`);
   const sets = records.find(([key]) => key === stateKeys.validatorSets);
   if (sets && !hasEveryStep(JSON.parse(sets[1]) as ValidatorSetIndex, steps, header.height)) throw bad(`the state at block ${header.height} has other changes of the validator set than the steps that were offered with it`);
