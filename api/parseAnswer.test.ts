@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { parseAnswer } from './parseAnswer.js';
+import { parseAnswer, parseMessage } from './parseAnswer.js';
 
 const many = (count: number, item: string): string => `[${Array.from({ length: count }, () => item).join(',')}]`;
 
@@ -15,4 +15,10 @@ it('is read with some long member names, and with any number of long values, but
   expect(parseAnswer(many(200, `{${long}:0}`))).toHaveLength(200);
   expect(parseAnswer(many(300, `{"a":${long},"b":0}`))).toHaveLength(300);
   expect(() => parseAnswer(many(300, `{${long} :0}`))).toThrow('too many member names of more than 16383 characters');
+});
+
+it('a message has no long member name at all', () => {
+  const named = (length: number) => JSON.stringify({ ['x'.repeat(length)]: 0 });
+  expect(parseMessage(JSON.stringify([named(20_000), JSON.parse(named(16_383))]), 10)).toHaveLength(2);
+  expect(() => parseMessage(named(16_384), 10)).toThrow('a member name has more than 16383 characters');
 });

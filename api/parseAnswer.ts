@@ -21,7 +21,14 @@ export function parseAnswer(text: string, most = MOST_VALUES): unknown {
   return JSON.parse(text);
 }
 
-/** Of JSON. For as long as what is parsed of it is kept, such a name slows the parsing of others. */
+/** The same where no member name is the sender's to choose, and many can be sent. */
+export function parseMessage(text: string, most: number): unknown {
+  if (hasLongName(text)) throw new SyntaxError(LONG_NAME_FAULT);
+  return parseAnswer(text, most);
+}
+
+export const LONG_NAME_FAULT = `a member name has more than ${LONG_NAME} characters`;
+/** Of JSON. Until what is parsed of it is collected, such a name slows the parsing of others. */
 export const hasLongName = (text: string): boolean => text.length > LONG_NAME && costOf(text, Infinity).compared > 0;
 
 /** Counts no further than `most` values. */

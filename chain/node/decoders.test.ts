@@ -59,7 +59,7 @@ const decoders: [what: string, samples: Uint8Array[], decode: (bytes: Buffer) =>
     LinkError,
   ],
   ['records on a link', recordsOf(), (bytes) => new Reassembler().push(bytes), LinkError],
-  ['a stream of records', [Buffer.concat(recordsOf().map((record) => frameRecord(record)))], (bytes) => new RecordReader().push(bytes), LinkError],
+  ['a stream of records', [Buffer.concat(recordsOf().map((record) => frameRecord(record)))], (bytes) => [...new RecordReader().push(bytes)], LinkError],
   ['a handshake', [createNoise({ initiator: true, staticKey: hash, prologue: utf8('p') }).writeMessage(new Uint8Array(0))], (bytes) => createNoise({ initiator: false, staticKey: hash, prologue: utf8('p') }).readMessage(bytes), NoiseError],
   ['a link certificate', [encodeLinkCertificate(certifyLink(network.chainId, ours!, hash, 5))], (bytes) => checkLinkCertificate(bytes, hash, { chainId: network.chainId, allowed: set.validators }), LinkError],
   ['a log on the disk', [encodeLog([utf8('one'), utf8('two')])], parseLog, LinkError],

@@ -49,6 +49,16 @@ describe('Intake', () => {
     await stop();
   });
 
+  it('parses nothing with a long member name, from a client or from a validator', async () => {
+    const { intake, chain, stop } = await start();
+    const reads = [vi.spyOn(chain.reader, 'read'), vi.spyOn(chain.reader, 'readAsync')];
+    const raw = `{"${'x'.repeat(16_384)}":0}`;
+    expect((await intake.submit([raw])).refusals).toEqual([{ transactionId: sha256Hex(raw), code: 'TooLarge', message: 'a member name has more than 16383 characters' }]);
+    await intake.gossiped(1, [raw]);
+    for (const read of reads) expect(read).not.toHaveBeenCalled();
+    await stop();
+  });
+
   it('lets only so many requests wait that are slow to read, and refuses the largest', async () => {
     const { intake, stop } = await start();
     let now = 0;

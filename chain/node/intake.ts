@@ -1,6 +1,7 @@
 // How transactions come in: checked, kept durable, acknowledged with a signature, and told to the validators that propose next.
 import { performance } from 'node:perf_hooks';
 import { setImmediate as othersDone } from 'node:timers/promises';
+import { hasLongName, LONG_NAME_FAULT } from '../../api/parseAnswer.js';
 import { signEd25519 } from '../../crypto/ed25519.js';
 import { toHex } from '../../crypto/encoding.js';
 import { sha256Hex } from '../../crypto/hash.js';
@@ -112,6 +113,7 @@ export class Intake {
   }
 
   async #hear(raw: string): Promise<void> {
+    if (hasLongName(raw)) return;
     const read = await this.chain.reader.readAsync(raw);
     if (read instanceof LedgerError || this.chain.isKnown(read.id) || this.pool.get(read.id) || this.#check(read)) return;
     this.pool.add(this.#entry(read, false, Promise.resolve()));
@@ -132,6 +134,7 @@ export class Intake {
   /** The id once it is durable, or why it is not taken. */
   async #submitOne(raw: string, alone: boolean): Promise<string | Refusal> {
     if (this.signer.index() === null) return notAValidator(idOf(raw));
+    if (hasLongName(raw)) return { transactionId: sha256Hex(raw), code: 'TooLarge', message: LONG_NAME_FAULT };
     const read = alone ? this.chain.reader.read(raw) : await this.chain.reader.readAsync(raw);
     if (read instanceof LedgerError) return refusal(read.code === 'BadSignature' ? idOfText(raw) : sha256Hex(raw), read);
     if (this.chain.isKnown(read.id)) return read.id;

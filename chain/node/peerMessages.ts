@@ -1,5 +1,5 @@
 // What validators say to each other over their links, beside the core's own messages: as JSON, checked before anything is done with it.
-import { parseAnswer } from '../../api/parseAnswer.js';
+import { parseMessage } from '../../api/parseAnswer.js';
 import { fromUtf8, utf8 } from '../../crypto/encoding.js';
 import { blockHeaderShape, certificateShape } from '../../receipts/chainShapes.js';
 import { array, hex, integer, json, literal, object, ShapeError, text, type Shape } from '../../receipts/shape.js';
@@ -104,7 +104,7 @@ export function encodePeerMessage<T extends PeerMessageType>(kind: T, content: P
 export function decodePeerMessage(bytes: Uint8Array): PeerMessage {
   let value: unknown;
   try {
-    value = parseAnswer(fromUtf8(bytes), MOST_VALUES);
+    value = parseMessage(fromUtf8(bytes), MOST_VALUES);
   } catch (cause) {
     throw new LinkError('BadRecord', 'the message is no JSON', { cause });
   }

@@ -1,6 +1,6 @@
 // POST /v1/transactions as plain clients of this project send it, answered without the framework: its cost for each request is most of what a small submission costs.
 import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http';
-import { parseAnswer } from '../../../api/parseAnswer.js';
+import { parseMessage } from '../../../api/parseAnswer.js';
 import { readBytes } from '../../../api/readBody.js';
 import { ApiError, errorAnswer } from './apiError.js';
 import type { ApiContext } from './context.js';
@@ -43,7 +43,7 @@ async function answer(context: ApiContext, body: Buffer, response: ServerRespons
 export function parsed(body: Buffer): unknown {
   let value: unknown;
   try {
-    value = parseAnswer(body.toString('utf8'), MOST_VALUES);
+    value = parseMessage(body.toString('utf8'), MOST_VALUES);
   } catch (error) {
     throw new ApiError('BadJson', `the body is no JSON: ${(error as Error).message}`);
   }

@@ -1,6 +1,6 @@
 // Messages arrive whole and in order within their channel, votes before blocks, and garbage never makes the reader throw anything but a LinkError.
 import fc from 'fast-check';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { CHANNELS, MAX_MESSAGE_BYTES, MAX_PART_BYTES, Reassembler, SendQueue, type Channel } from './channels.js';
 import { LinkError } from './linkError.js';
 import { frameRecord, RecordReader } from './recordReader.js';
@@ -71,6 +71,15 @@ describe('SendQueue and Reassembler', () => {
 });
 
 describe('RecordReader', () => {
+  it('cuts no more records than are asked for', () => {
+    const chunk = Buffer.alloc(65_536);
+    const cut = vi.spyOn(chunk, 'subarray');
+    const reader = new RecordReader().push(chunk);
+    expect(cut).not.toHaveBeenCalled();
+    const [first] = reader;
+    expect([first!.length, [...reader].length, reader.hasRecord]).toEqual([0, 32_767, false]);
+  });
+
   it('cuts any chunking of the stream into the same records', () => {
     fc.assert(
       fc.property(fc.array(fc.uint8Array({ maxLength: 300 }), { maxLength: 10 }), fc.array(fc.integer({ min: 1, max: 50 })), (records, cuts) => {

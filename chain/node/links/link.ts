@@ -77,8 +77,6 @@ export class Link {
   readonly #noise: Noise;
   readonly #handshakeTimer: NodeJS.Timeout;
   #time = new TimeShare();
-  /** Arrived, and not dealt with yet. */
-  readonly #arrived: Buffer[] = [];
   #pause: NodeJS.Timeout | undefined;
   #ciphers: { send: CipherState; receive: CipherState } | undefined;
   #pingTimer: NodeJS.Timeout | undefined;
@@ -169,21 +167,22 @@ export class Link {
 
   #received(chunk: Buffer): void {
     if (this.#closed) return;
-    const records = this.#reader.push(chunk);
-    if (!this.#greeted && this.expected === undefined && (this.#reader.announcedLength() ?? FIRST_MESSAGE_BYTES) !== FIRST_MESSAGE_BYTES && records.length === 0) {
+    this.#reader.push(chunk);
+    if (!this.#greeted && this.expected === undefined && (this.#reader.announcedLength() ?? FIRST_MESSAGE_BYTES) !== FIRST_MESSAGE_BYTES) {
       return this.close(new LinkError('BadRecord', 'what arrived is no handshake'));
     }
-    for (const record of records) this.#arrived.push(record);
     if (this.#pause === undefined) this.#work();
   }
 
   #work(): void {
-    const began = performance.now();
-    let now = began;
-    // A turn ends with the handshake: then it is known what the peer has had.
-    for (const time = this.#time; this.#arrived.length > 0 && !this.#closed && now - began < TURN_MS && this.#time === time; now = performance.now()) this.#read(this.#arrived.shift()!);
-    const wait = this.#time.took(began, now);
-    if (this.#closed || (wait < 1 && this.#arrived.length === 0)) return;
+    const [began, time] = [performance.now(), this.#time];
+    for (const record of this.#reader) {
+      this.#read(record);
+      // A turn ends with the handshake: then it is known what the peer has had.
+      if (this.#closed || this.#time !== time || performance.now() - began >= TURN_MS) break;
+    }
+    const wait = this.#time.took(began, performance.now());
+    if (this.#closed || (wait < 1 && !this.#reader.hasRecord)) return;
     this.socket.pause();
     this.#pause = setTimeout(() => {
       this.#pause = undefined;
@@ -204,7 +203,6 @@ export class Link {
 
   #shake(record: Buffer): void {
     if (this.expected === undefined && !this.#greeted) {
-      if (record.length !== FIRST_MESSAGE_BYTES) throw new LinkError('BadRecord', 'what arrived is no handshake');
       if (!this.handlers.mayBegin()) throw new LinkError('Busy', 'too many handshakes began in this second');
       this.#greeted = true;
       this.#noise.readMessage(record);
@@ -214,13 +212,12 @@ export class Link {
     const certificate = this.#noise.readMessage(record);
     const last = this.initiator ? frameRecord(this.#noise.writeMessage(this.local.certificate)) : undefined;
     const done = this.#noise.done!;
-    const { index, startedAt } = checkLinkCertificate(certificate, done.remoteStatic, this.local, (claimed) => this.#mayLink(claimed));
+    const { index, startedAt } = checkLinkCertificate(certificate, done.remoteStatic, this.local, (peer) => this.#charge(peer));
     if (this.expected !== undefined && index !== this.expected) {
       throw new LinkError('WrongPeer', `validator ${index} answered at the address of validator ${this.expected}`);
     }
     this.certificate = certificate;
     this.index = index;
-    this.#time = this.handlers.timeOf(index);
     this.startedAt = startedAt;
     this.#ciphers = done;
     // Who dialled may still be refused: it has a link when it hears something on it.
@@ -229,10 +226,11 @@ export class Link {
     this.send('control', Uint8Array.of(PONG));
   }
 
-  /** Before its signatures are checked: a link costs milliseconds, and one key can ask for hundreds a second. */
-  #mayLink(index: number): void {
-    const now = performance.now();
-    if (this.handlers.timeOf(index).took(now, now) > MOST_OWED_MS) throw new LinkError('Busy', 'it has had more than its share of time, and links again');
+  /** From the pairing on, the time is the peer's: a link costs milliseconds, and one key can ask for hundreds a second. */
+  #charge(index: number): void {
+    const [time, now] = [this.handlers.timeOf(index), performance.now()];
+    if (time.took(now, now) > MOST_OWED_MS) throw new LinkError('Busy', 'it has had more than its share of time, and links again');
+    this.#time = time;
   }
 
   #open(): void {

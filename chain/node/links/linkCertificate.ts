@@ -59,20 +59,19 @@ export function encodeLinkCertificate(certificate: LinkCertificate): Uint8Array 
   return utf8(JSON.stringify(certificate));
 }
 
-/** Position of the validator at the other end among those who may link. Cheap checks first, the pairing last. Throws LinkError 'BadCertificate' or 'NotAllowed', and what `mayLink` throws. */
+/** Position of the validator at the other end among those who may link. Cheap checks first, the pairing last. Throws LinkError 'BadCertificate' or 'NotAllowed', and what `beforePairing` throws, which is told whose Ed25519 key has signed. */
 export function checkLinkCertificate(
   bytes: Uint8Array,
   remoteStatic: string,
   { chainId, allowed }: { chainId: string; allowed: readonly (Validator | undefined)[] },
-  mayLink?: (index: number) => void,
+  beforePairing?: (index: number) => void,
 ): { index: number; startedAt: number } {
   const certificate = decode(bytes);
   if (certificate.staticKey !== remoteStatic) throw new LinkError('BadCertificate', 'the certificate is for another static key than the channel has');
   const index = allowed.findIndex((validator) => validator?.ed25519PublicKey === certificate.validator);
   const validator = allowed[index];
   if (!validator) throw new LinkError('NotAllowed', `${certificate.validator} may not link: it is no validator of this chain, or not any more, or this node is too far behind to know it (docs/operations/parties.md#start-far-behind)`);
-  mayLink?.(index);
-  mustBeSigned(certificate, chainId, validator);
+  mustBeSigned(certificate, chainId, validator, () => beforePairing?.(index));
   return { index, startedAt: certificate.startedAt };
 }
 
@@ -84,11 +83,12 @@ export function checkOwnCertificate(bytes: Uint8Array, chainId: string, self: Id
   return certificate;
 }
 
-function mustBeSigned(certificate: LinkCertificate, chainId: string, validator: Identity): void {
+function mustBeSigned(certificate: LinkCertificate, chainId: string, validator: Identity, beforePairing?: () => void): void {
   const message = signingInput(chainId, certificate.staticKey, certificate.startedAt);
   if (!verifyEd25519(validator.ed25519PublicKey, message, fromHex(certificate.signature))) {
     throw new LinkError('BadCertificate', `the link certificate of ${validator.address} has a wrong Ed25519 signature`);
   }
+  beforePairing?.();
   if (!bls.verify(validator.blsPublicKey, message, fromHex(certificate.blsSignature))) {
     throw new LinkError('BadCertificate', `the link certificate of ${validator.address} has a wrong BLS signature`);
   }

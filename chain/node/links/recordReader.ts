@@ -4,23 +4,31 @@ const NOTHING = Buffer.alloc(0);
 /** Each takes hundreds of bytes, also if it has one. */
 const MOST_PIECES = 128;
 
-/** Holds at most one incomplete record and what arrived with it. */
-export class RecordReader {
+/** Records are cut as they are asked for: a chunk can hold 32,768, and each takes a hundred bytes. */
+export class RecordReader implements Iterable<Buffer> {
   #pending: Buffer[] = [];
   #bytes = 0;
 
-  /** The records that the chunk completes, in order. */
-  push(chunk: Buffer): Buffer[] {
+  push(chunk: Buffer): this {
     if (this.#pending.push(chunk) > MOST_PIECES) this.#joined();
     this.#bytes += chunk.length;
-    const records: Buffer[] = [];
-    for (let record = this.#next(); record; record = this.#next()) records.push(record);
-    return records;
+    return this;
+  }
+
+  /** Takes those that are complete, in order. */
+  *[Symbol.iterator](): Iterator<Buffer> {
+    while (this.hasRecord) yield this.#next();
+  }
+
+  get hasRecord(): boolean {
+    return this.#bytes >= 2 + (this.announcedLength() ?? 0);
   }
 
   /** First two bytes, when they are there: lets garbage be told from a handshake at once. */
   announcedLength(): number | undefined {
-    return this.#bytes < 2 ? undefined : this.#joined().readUInt16BE(0);
+    if (this.#bytes < 2) return undefined;
+    const first = this.#pending[0]!;
+    return (first.length >= 2 ? first : this.#joined()).readUInt16BE(0);
   }
 
   #joined(): Buffer {
@@ -28,11 +36,8 @@ export class RecordReader {
     return this.#pending[0] ?? NOTHING;
   }
 
-  #next(): Buffer | undefined {
-    if (this.#bytes < 2) return undefined;
-    const first = this.#pending[0]!;
-    const length = (first.length >= 2 ? first : this.#joined()).readUInt16BE(0);
-    if (this.#bytes < 2 + length) return undefined;
+  #next(): Buffer {
+    const length = this.announcedLength()!;
     const all = this.#joined();
     const record = all.subarray(2, 2 + length);
     const rest = all.subarray(2 + length);

@@ -1,4 +1,5 @@
 // Fetches a snapshot from several peers at once: everything is checked as it comes, who sends what is wrong is not asked again, and its part comes from another.
+import { settlesWithin } from '../../../api/settlesWithin.js';
 import type { Genesis } from '../../types.js';
 import { NodeError, reasonOf } from '../nodeError.js';
 import type { KnownSet } from '../trustedChanges.js';
@@ -93,17 +94,25 @@ async function fetchParts(incoming: IncomingSnapshot, { sources, refused, stoppe
   const isUnknown = (): boolean => sources.length > 0 && sources.length - unknown.size < rivals;
   const gives = (source: SnapshotSource): boolean => !unknown.has(source) && (failures.get(source) ?? 0) < MAX_FAILURES;
   const isLate = (): boolean => alone !== undefined && performance.now() > alone.until && sources.filter(gives).length < alone.fewerThan;
-  const isAsked = (source: SnapshotSource): boolean => !stopped.aborted && !isUnknown() && !isLate() && gives(source);
+  const isAsked = (source: SnapshotSource): boolean => !stopped.aborted && faults.length === 0 && !isUnknown() && !isLate() && gives(source);
+  /** Parts that are being written. */
+  const taking = new Map<number, Promise<void>>();
+  /** Of this machine, such as a full disk. */
+  const faults: unknown[] = [];
+  let isOver = false;
+  const isWanted = (index: number): boolean => !isOver && incoming.missing.has(index) && !taking.has(index);
   const fetchOne = async (source: SnapshotSource, index: number): Promise<void> => {
     let value: unknown;
     try {
-      value = await wholePart((from) => source.part(incoming.height, manifest.depth, index, from));
+      value = await wholePart((from) => (isWanted(index) && !stopped.aborted ? source.part(incoming.height, manifest.depth, index, from) : Promise.reject(new Error('it is not needed any more'))));
     } catch {
-      return void failures.set(source, (failures.get(source) ?? 0) + 1);
+      if (isWanted(index)) failures.set(source, (failures.get(source) ?? 0) + 1);
+      return;
     }
+    if (!isWanted(index)) return;
     if (value === undefined) return void unknown.add(source);
     try {
-      await incoming.take(index, value);
+      await taking.set(index, incoming.take(index, value).finally(() => taking.delete(index))).get(index);
       failures.delete(source);
     } catch (error) {
       if (!(error instanceof NodeError) || error.code !== 'BadSnapshot') throw error;
@@ -111,17 +120,21 @@ async function fetchParts(incoming: IncomingSnapshot, { sources, refused, stoppe
       refused(source, reasonOf(error));
     }
   };
+  const work = async (source: SnapshotSource, queue: number[]): Promise<void> => {
+    while (isAsked(source) && queue.length > 0) await fetchOne(source, queue.shift()!).catch((fault: unknown) => faults.push(fault));
+  };
+  const busy = new Map<SnapshotSource, Promise<void>>();
   while (incoming.missing.size > 0 && sources.some(isAsked)) {
     const queue = [...incoming.missing];
-    const work = async (source: SnapshotSource): Promise<void> => {
-      while (isAsked(source)) {
-        const index = queue.shift();
-        if (index === undefined) return;
-        await fetchOne(source, index);
-      }
-    };
-    await Promise.all(sources.filter(isAsked).map(work));
+    for (const source of sources.filter((one) => isAsked(one) && !busy.has(one))) busy.set(source, work(source, queue).finally(() => busy.delete(source)));
+    await Promise.race(busy.values());
+    // Then its part is asked of another as well: who gives one in pieces decides how long that takes.
+    if (incoming.missing.size > 0) await settlesWithin(Promise.all(busy.values()), ANSWER_WITHIN_MS);
+    await Promise.allSettled(taking.values());
   }
+  isOver = true;
+  await Promise.allSettled(taking.values());
+  if (faults.length > 0) throw faults[0];
   if (incoming.missing.size === 0) return 'Complete';
   return isUnknown() ? 'Unknown' : 'Interrupted';
 }

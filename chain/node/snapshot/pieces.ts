@@ -17,8 +17,14 @@ export interface Piece {
 }
 const pieceShape = object({ from: integer(), of: integer(1, MAX_PART_BYTES), base64: text(1, WHOLE_BYTES) });
 
-/** JSON text of an array. */
-export const recordsIn = (lines: string): string => `[${lines.trimEnd().replaceAll('\n', ',')}]`;
+const [NEWLINE, COMMA] = Buffer.from('\n,');
+
+/** JSON text of an array; `lines` is changed. As bytes: replacing in a text takes memory for each line, and a peer can send 64 million. */
+export function recordsIn(lines: Buffer): string {
+  const end = lines.at(-1) === NEWLINE ? lines.length - 1 : lines.length;
+  for (let at = 0; at < end; at++) if (lines[at] === NEWLINE) lines[at] = COMMA!;
+  return `[${lines.toString('utf8', 0, end)}]`;
+}
 
 /** What `ask` answers, or the records that its pieces make. Rejects when these do not fit together. */
 export async function wholePart(ask: (from?: number) => Promise<unknown>): Promise<unknown> {
@@ -32,5 +38,5 @@ export async function wholePart(ask: (from?: number) => Promise<unknown>): Promi
     if (piece.from !== from || bytes.length !== Math.min(PIECE_BYTES, of - from)) throw new RangeError(`it is not the piece from byte ${from} on`);
     pieces.push(bytes);
   }
-  return parseAnswer(recordsIn(Buffer.concat(pieces).toString()));
+  return parseAnswer(recordsIn(Buffer.concat(pieces)));
 }

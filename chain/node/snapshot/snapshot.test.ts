@@ -13,7 +13,7 @@ import { ChainState } from '../chainState.js';
 import { temporaryDirectory } from '../testing/temporaryDirectory.js';
 import { testCertificate, testChain, testReport } from '../testing/testChain.js';
 import { testSet } from '../testing/testSet.js';
-import { fetchSnapshot, type FetchOptions, type SnapshotSource } from './fetchSnapshot.js';
+import { ANSWER_WITHIN_MS, fetchSnapshot, type FetchOptions, type SnapshotSource } from './fetchSnapshot.js';
 import { IncomingSnapshot } from './incomingSnapshot.js';
 import { adoptInstalled, installSnapshot } from './installSnapshot.js';
 import { slices, SnapshotMaker } from './makeSnapshot.js';
@@ -134,6 +134,36 @@ describe('a snapshot', () => {
     const { options } = fetching([0, 1, 2].map((at) => peer(String(at), manifest, (index) => (at < givers ? parts[index] : undefined))));
     expect((await fetchSnapshot({ ...options, alone: { fewerThan: 2, until: 0 } })) !== undefined).toBe(isFetched);
     await chain.store.close();
+  });
+
+  it('is not held up by one that draws out a part, which is not written when it comes at last', async () => {
+    const { chain, manifest, parts } = await source();
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+    onTestFinished(() => void vi.useRealTimers());
+    let give = (): void => undefined;
+    const slow: SnapshotSource = { ...peer('slow', manifest, () => undefined), part: (_height, _depth, index) => new Promise((resolve) => (give = () => resolve(parts[index]))) };
+    let incoming: IncomingSnapshot | undefined;
+    void fetchSnapshot(fetching([slow, peer('honest', manifest, (index) => parts[index])]).options).then((whole) => (incoming = whole));
+    await vi.waitFor(() => (vi.advanceTimersByTime(ANSWER_WITHIN_MS), expect(incoming?.missing.size).toBe(0)), 10_000);
+    const take = vi.spyOn(incoming!, 'take');
+    give();
+    await new Promise((resolve) => setImmediate(resolve));
+    expect(take).not.toHaveBeenCalled();
+    await chain.store.close();
+  });
+
+  it('fails with the disk', async () => {
+    const { chain, manifest, parts } = await source();
+    const take = vi.spyOn(IncomingSnapshot.prototype, 'take').mockRejectedValue(new Error('no space left'));
+    onTestFinished(() => take.mockRestore());
+    await expect(fetchSnapshot(fetching(['a', 'b'].map((name) => peer(name, manifest, (index) => parts[index]))).options)).rejects.toThrow('no space left');
+    await chain.store.close();
+  });
+
+  it('keeps no blocks back once others say that they are near', async () => {
+    const { catchUp, told } = catchingUp([silent], () => 0);
+    expect([catchUp.learned(1e9), catchUp.learned(1), catchUp.running]).toEqual([true, false, false]);
+    await vi.waitFor(() => expect(told).toHaveLength(1));
   });
 
   it.each(['old', 'next'])('leaves a store alone that somebody has put beside it as blocks-%s', async (suffix) => {

@@ -66,7 +66,10 @@ export class SnapshotCatchUp {
   /** A peer says that it has this block. True while a snapshot is being fetched instead. */
   learned(height: number): boolean {
     const { above } = this.options;
-    if (this.#running || this.#stopped.signal.aborted || above === 0 || height - this.hooks.height() <= above) return this.running;
+    const isNear = height - this.hooks.height() <= above;
+    // The first to link may have lied, and never answer.
+    if (isNear) this.#aloneUntil = 0;
+    if (this.#running || this.#stopped.signal.aborted || above === 0 || isNear) return this.running;
     if (this.hooks.keepsHistory() && !this.#isStuck()) return false;
     if (performance.now() >= this.#notBefore) this.#aloneUntil = performance.now() + ALONE_MS;
     else if (!this.#hasNewLink) return false;

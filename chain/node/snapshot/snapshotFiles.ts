@@ -73,7 +73,7 @@ async function readPart(name: string, from: number): Promise<string | undefined>
   if (!file) return undefined;
   try {
     const { size } = await file.stat();
-    if (size <= WHOLE_BYTES) return recordsIn(await file.readFile('utf8'));
+    if (size <= WHOLE_BYTES) return recordsIn(await file.readFile());
     const { buffer, bytesRead } = await file.read(Buffer.alloc(PIECE_BYTES), 0, PIECE_BYTES, Math.min(from, size));
     return JSON.stringify({ from, of: size, base64: buffer.toString('base64', 0, bytesRead) } satisfies Piece);
   } finally {
