@@ -4,7 +4,7 @@
 const MOST_VALUES = 1_000_000;
 /** V8 keeps all member names in one table, and compares a longer one with every other of its length: 4,000 took 42 s. */
 const LONG_NAME = 16_383;
-/** Their number times their characters: as much as 4 MiB can hold. */
+/** What those cost that 4 MiB can hold. */
 const MOST_COMPARED = 2 ** 30;
 
 const [QUOTE, COMMA, COLON, BRACKET, BACKSLASH, BRACE] = [...'",:[\\{'].map((character) => character.charCodeAt(0));
@@ -13,26 +13,22 @@ export class TooManyValues extends SyntaxError {}
 
 /** Throws SyntaxError. A million values can also take a second: who has others waiting allows fewer. */
 export function parseAnswer(text: string, most = MOST_VALUES): unknown {
-  if (text.length > most) {
-    const { values, compared } = costOf(text, most);
-    if (values > most) throw new TooManyValues(`it holds more than ${most} values`);
-    if (compared > MOST_COMPARED) throw new SyntaxError(`it holds too many member names of more than ${LONG_NAME} characters`);
-  }
+  if (text.length > most && costOf(text, most) > MOST_COMPARED) throw new SyntaxError(`it holds too many member names of more than ${LONG_NAME} characters`);
   return JSON.parse(text);
 }
 
 /** The same where no member name is the sender's to choose, and many can be sent. */
 export function parseMessage(text: string, most: number): unknown {
-  if (hasLongName(text)) throw new SyntaxError(LONG_NAME_FAULT);
-  return parseAnswer(text, most);
+  if (text.length > Math.min(most, LONG_NAME) && costOf(text, most) > 0) throw new SyntaxError(LONG_NAME_FAULT);
+  return JSON.parse(text);
 }
 
 export const LONG_NAME_FAULT = `a member name has more than ${LONG_NAME} characters`;
 /** Of JSON. Until what is parsed of it is collected, such a name slows the parsing of others. */
-export const hasLongName = (text: string): boolean => text.length > LONG_NAME && costOf(text, Infinity).compared > 0;
+export const hasLongName = (text: string): boolean => text.length > LONG_NAME && costOf(text, Infinity) > 0;
 
-/** Counts no further than `most` values. */
-function costOf(text: string, most: number): { values: number; compared: number } {
+/** Of its long names: their number times their characters. Throws TooManyValues beyond `most`. */
+function costOf(text: string, most: number): number {
   let [values, longNames, characters, lastText] = [0, 0, 0, 0];
   for (let at = 0; at < text.length && values <= most; at++) {
     const character = text.charCodeAt(at);
@@ -44,7 +40,8 @@ function costOf(text: string, most: number): { values: number; compared: number 
     longNames += 1;
     characters += lastText;
   }
-  return { values, compared: longNames * characters };
+  if (values > most) throw new TooManyValues(`it holds more than ${most} values`);
+  return longNames * characters;
 }
 
 /** As it is written, up to its closing quote. */

@@ -1,5 +1,6 @@
 // No answer keeps a request open for ever.
 import { createServer, type AddressInfo, type Socket } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, it, onTestFinished } from 'vitest';
 import { Transport } from './transport.js';
 
@@ -30,6 +31,21 @@ it('keeps no connection of a request that was answered unread', async () => {
   const body = 'x'.repeat(16 * 1024 * 1024);
   for (let i = 0; i < 33; i++) expect(await transport.request({ method: 'POST', path: '/', body, timeoutMs: 20_000 })).toEqual({ status: 200, body: {} });
 }, 60_000);
+
+it('sends nothing again whose answer had begun: nobody would read the second', async () => {
+  let connections = 0;
+  const transport = await to((socket) => {
+    connections += 1;
+    socket.write('HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n{}');
+    socket.once('data', () => socket.write('HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n{', () => setTimeout(() => socket.resetAndDestroy(), 200)));
+  });
+  const ask = () => transport.request({ path: '/', timeoutMs: 20_000 });
+  await ask();
+  await sleep(0);
+  await expect(ask()).rejects.toMatchObject({ code: 'Unreachable' });
+  await sleep(100);
+  expect(connections).toBe(1);
+});
 
 it('gives up in time while it waits for a connection', async () => {
   const transport = await to(() => undefined);

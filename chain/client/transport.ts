@@ -134,7 +134,9 @@ export class Transport {
     const { method = 'GET', path, body, signal } = request;
     const headers = body === undefined ? request.headers : { 'content-type': 'application/json', 'content-length': Buffer.byteLength(body) };
     return new Promise((resolve, reject) => {
+      let isAnswered = false;
       const sent = this.#client.request(new URL(path, this.#base), { method, headers, signal, agent: this.#agent }, (response) => {
+        isAnswered = true;
         // Answered unread, it would keep its connection for ever, and 32 such all others waiting.
         resolve(response.once('end', () => sent.writableFinished || sent.destroy()));
       });
@@ -152,7 +154,7 @@ export class Transport {
       refuseUpgrade(sent);
       sent.on('error', (error: NodeJS.ErrnoException) => {
         // The validator closed a kept connection just as it was taken up again: nothing was received, a new one is tried.
-        if (sent.reusedSocket && error.code === 'ECONNRESET' && !signal?.aborted) this.#send(request, begun).then(resolve, reject);
+        if (sent.reusedSocket && !isAnswered && error.code === 'ECONNRESET' && !signal?.aborted) this.#send(request, begun).then(resolve, reject);
         else reject(error);
       });
       sent.end(body);

@@ -120,14 +120,24 @@ async function fetchParts(incoming: IncomingSnapshot, { sources, refused, stoppe
       refused(source, reasonOf(error));
     }
   };
+  const underWay: number[] = [];
+  /** Once only: on a narrow line, two honest sources can make each other late. */
+  const askedBeside = new Set<number>();
   const work = async (source: SnapshotSource, queue: number[]): Promise<void> => {
-    while (isAsked(source) && queue.length > 0) await fetchOne(source, queue.shift()!).catch((fault: unknown) => faults.push(fault));
+    while (isAsked(source) && queue.length > 0) {
+      const index = queue.shift()!;
+      if (underWay.includes(index) && askedBeside.has(index)) continue;
+      if (underWay.includes(index)) askedBeside.add(index);
+      underWay.push(index);
+      await fetchOne(source, index).catch((fault: unknown) => faults.push(fault));
+      underWay.splice(underWay.indexOf(index), 1);
+    }
   };
   const busy = new Map<SnapshotSource, Promise<void>>();
   while (incoming.missing.size > 0 && sources.some(isAsked)) {
     const queue = [...incoming.missing];
     for (const source of sources.filter((one) => isAsked(one) && !busy.has(one))) busy.set(source, work(source, queue).finally(() => busy.delete(source)));
-    await Promise.race(busy.values());
+    if (busy.size > 0) await Promise.race(busy.values());
     // Then its part is asked of another as well: who gives one in pieces decides how long that takes.
     if (incoming.missing.size > 0) await settlesWithin(Promise.all(busy.values()), ANSWER_WITHIN_MS);
     await Promise.allSettled(taking.values());
