@@ -121,14 +121,19 @@ async function fetchParts(incoming: IncomingSnapshot, { sources, refused, stoppe
     }
   };
   const underWay: number[] = [];
-  /** Once only: on a narrow line, two honest sources can make each other late. */
-  const askedBeside = new Set<number>();
+  const askedBeside = new Set<string>();
+  /** Beside one other at most, and once for each source: on a narrow line, honest ones make each other late. */
+  const takesOn = ({ name }: SnapshotSource, index: number): boolean => {
+    const [others, key] = [underWay.filter((one) => one === index).length, `${index} ${name}`];
+    if (others > 1 || (others === 1 && askedBeside.has(key))) return false;
+    if (others === 1) askedBeside.add(key);
+    underWay.push(index);
+    return true;
+  };
   const work = async (source: SnapshotSource, queue: number[]): Promise<void> => {
     while (isAsked(source) && queue.length > 0) {
       const index = queue.shift()!;
-      if (underWay.includes(index) && askedBeside.has(index)) continue;
-      if (underWay.includes(index)) askedBeside.add(index);
-      underWay.push(index);
+      if (!takesOn(source, index)) continue;
       await fetchOne(source, index).catch((fault: unknown) => faults.push(fault));
       underWay.splice(underWay.indexOf(index), 1);
     }

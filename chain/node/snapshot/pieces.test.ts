@@ -39,7 +39,6 @@ describe('a part', () => {
     ['is said to be endless', { of: 2 ** 40 }, /piece.of/],
     ['comes in smaller pieces', { base64: 'AAAA' }, /not the piece from byte 0/],
     ['holds what is no record', { base64: Buffer.from('{}\n'.repeat(PIECE_BYTES / 3)).toString('base64') }, /more than 1000000 values/],
-    ['holds other values than texts', { base64: Buffer.from('[1,2]\n'.padEnd(PIECE_BYTES)).toString('base64') }, /piece\[0\]\[0\]/],
     ['repeats its first piece', { from: 0 }, /not the piece from byte 3000000/],
   ])('is refused when it %s', async (_, lie, says) => {
     const { ask } = await serving(large(14));
@@ -52,4 +51,9 @@ it('a line without end is not kept to the end of its part', async () => {
   const asked: number[] = [];
   await expect(wholePart(async (from = 0) => (asked.push(from), { from, of: 20 * PIECE_BYTES, base64 }))).rejects.toThrow('a longer record than any is');
   expect(asked).toHaveLength(5);
+});
+
+it('no more is asked for after what is no record', async () => {
+  const base64 = Buffer.from('[1,2]\n'.padEnd(PIECE_BYTES)).toString('base64');
+  expect(await wholePart(async (from = 0) => ({ from, of: 20 * PIECE_BYTES, base64 }))).toEqual([[1, 2]]);
 });

@@ -1,6 +1,6 @@
 // A part that no message holds travels in pieces of its file. Parts are cut by the hashes of keys, so whoever tries many keys can make one as large as it can pay for.
 import { parseAnswer } from '../../../api/parseAnswer.js';
-import { array, integer, object, text } from '../../../receipts/shape.js';
+import { array, faultOf, integer, object, text } from '../../../receipts/shape.js';
 
 /** A message of a link can have 4 MiB: a part of so many bytes goes whole, and a piece has as many in base64. */
 export const WHOLE_BYTES = 4_000_000;
@@ -31,7 +31,7 @@ export function recordsIn(lines: Buffer): string {
   return `[${lines.toString('utf8', 0, end)}]`;
 }
 
-/** What `ask` answers, or the records that its pieces make. Rejects when these do not fit together. */
+/** What `ask` answers, or the records that its pieces make; of one with anything else, that alone, for the caller to refuse. Rejects when these do not fit together. */
 export async function wholePart(ask: (from?: number) => Promise<unknown>): Promise<unknown> {
   const first = await ask();
   if (typeof first !== 'object' || first === null || Array.isArray(first)) return first;
@@ -46,7 +46,9 @@ export async function wholePart(ask: (from?: number) => Promise<unknown>): Promi
     const lines = Buffer.concat([rest, bytes]);
     const end = from + bytes.length === of ? lines.length : lines.lastIndexOf(NEWLINE!) + 1;
     rest = lines.subarray(end);
-    for (const record of linesShape(parseAnswer(recordsIn(lines.subarray(0, end))), 'piece')) records.push(record);
+    const more = parseAnswer(recordsIn(lines.subarray(0, end))) as unknown[];
+    if (faultOf(linesShape, more) !== undefined) return more;
+    for (const record of more) records.push(record);
     if (rest.length > MAX_LINE_BYTES || records.length > MAX_RECORDS) throw new RangeError('it holds a longer record than any is, or more than a part does');
   }
   return records;

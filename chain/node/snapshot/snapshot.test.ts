@@ -142,8 +142,10 @@ describe('a snapshot', () => {
     onTestFinished(() => void vi.useRealTimers());
     let give = (): void => undefined;
     const slow: SnapshotSource = { ...peer('slow', manifest, () => undefined), part: (_height, _depth, index) => new Promise((resolve) => (give = () => resolve(parts[index]))) };
+    const drawnOut = parts.findIndex((part) => part.length > 0);
+    const honest = (name: string, hasIt: boolean) => peer(name, manifest, (index) => (hasIt || index !== drawnOut ? parts[index] : undefined));
     let incoming: IncomingSnapshot | undefined;
-    void fetchSnapshot(fetching([slow, peer('honest', manifest, (index) => parts[index])]).options).then((whole) => (incoming = whole));
+    void fetchSnapshot(fetching([slow, honest('a', false), honest('b', true)]).options).then((whole) => (incoming = whole));
     await vi.waitFor(() => (vi.advanceTimersByTime(ANSWER_WITHIN_MS), expect(incoming?.missing.size).toBe(0)), 10_000);
     const take = vi.spyOn(incoming!, 'take');
     give();
