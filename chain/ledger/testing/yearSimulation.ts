@@ -96,6 +96,8 @@ class YearChain extends TestChain {
       transactionReader: this.reader,
       isKnown: this.#seen.isKnown,
       supportedProtocol: 9,
+      // One block stands for an hour of them.
+      leastHaltMs: Infinity,
     });
     this.executionMs += performance.now() - began;
     return execution;
