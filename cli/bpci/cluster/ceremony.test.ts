@@ -45,8 +45,8 @@ beforeAll(async () => {
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 /** A validator's API that gives this answer to everything. */
-async function answering(answer: () => unknown): Promise<{ port: number; close: () => void }> {
-  const server = createServer((_request, response) => response.end(JSON.stringify(answer())));
+async function answering(answer: (path?: string) => unknown): Promise<{ port: number; close: () => void }> {
+  const server = createServer(({ url }, response) => response.end(JSON.stringify(answer(url))));
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   const close = () => {
     server.closeAllConnections();
@@ -108,7 +108,7 @@ describe('the genesis', () => {
 
   it('of kept volumes is published again only under the values that it began with', async () => {
     const kept = assembleGenesis(settings, identities, generateEd25519());
-    const { port, close } = await answering(() => kept);
+    const { port, close } = await answering((asked) => (asked === '/v1/genesis' ? kept : {}));
     const here = { ...settings, ports: { ...settings.ports, api: port }, validators: [{ name: 'v-0', host: '127.0.0.1' }] };
     const published: unknown[] = [];
     const api = { get: () => Promise.resolve({ metadata: { resourceVersion: '1' } }), patch: (...patch: unknown[]) => Promise.resolve(published.push(patch)) } as unknown as KubeApi;

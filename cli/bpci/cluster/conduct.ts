@@ -52,7 +52,7 @@ async function collect(settings: ClusterSettings, identities: Map<string, Public
   const hosts = new Map([...settings.validators, ...settings.accounts].map(({ name, host }) => [name, host]));
   await Promise.all(
     missing.map(async (name) => {
-      const answer = await ask(`http://${hosts.get(name)}:${settings.ports.ceremony}`);
+      const answer = await ask(`http://${hosts.get(name)}:${settings.ports.ceremony}`, IDENTITY_PATH);
       if (answer === undefined) return;
       const identity = readIdentity(answer, settings.chainId, name);
       if (typeof identity === 'string') print(`${name}: ${identity}`);
@@ -65,7 +65,7 @@ async function collect(settings: ClusterSettings, identities: Map<string, Public
 /** The genesis that this cluster's running validators hold: after a reinstallation on kept volumes, the chain goes on. Another party's does not decide here. */
 async function existingGenesis(settings: ClusterSettings): Promise<Genesis | undefined> {
   const { chainId } = settings;
-  const answers = await Promise.all(endpointsOf(settings).map(async ({ name, url }) => ({ name, answer: await ask(`${url}/v1/genesis`) })));
+  const answers = await Promise.all(endpointsOf(settings).map(async ({ name, url }) => ({ name, answer: await ask(url, '/v1/genesis') })));
   const found = new Map<string, Genesis>();
   for (const { name, answer } of answers) {
     if (answer === undefined) continue;
@@ -85,9 +85,9 @@ function checkValues({ agreementHash, consensus, validatorSet }: Genesis, settin
   throw new CliError(`${told.join('; ')}, which cannot be changed: upgrade with what it began with, or begin a new chain (docs/operations/README.md#uninstall)`, 2);
 }
 
-async function ask(member: string): Promise<unknown> {
+async function ask(endpoint: string, path: string): Promise<unknown> {
   try {
-    const { status, body } = await requestOnce(member, { method: 'GET', path: IDENTITY_PATH, timeoutMs: ASK_MS });
+    const { status, body } = await requestOnce(endpoint, { path, timeoutMs: ASK_MS });
     return status === 200 ? body : undefined;
   } catch {
     // Not up yet, or no JSON: who does not answer in the end is named.
