@@ -5,7 +5,7 @@ import { CASE_DUE, caseDeadline, DRAW_DUE, drawDue } from './court/caseLife.js';
 import { LEAVE_DUE, leaveWhenDue } from './court/enforcement.js';
 import { forgetLevel, LEVEL_DUE } from './court/levelStatements.js';
 import { dueItems } from './due/due.js';
-import { LEAST_HALT_MS, noteHalt } from './due/halts.js';
+import { haltedMs, LEAST_HALT_MS, noteHalt } from './due/halts.js';
 import { EVIDENCE_DUE, forgetEvidence } from './evidence/evidenceOperations.js';
 import { forgetInvalidBlocks, INVALID_BLOCKS_DUE } from './evidence/invalidBlocks.js';
 import type { BlockContext } from './operation.js';
@@ -67,7 +67,7 @@ export function beginBlock(state: Overlay, block: BlockContext, leastHaltMs = LE
     keepCredits(state, block);
   }
   const faults: Begun['faults'] = [];
-  events.push(...dueItems(state, block, MAX_DUE).flatMap((item) => postpone(state, item) ?? []));
+  if (haltedMs(state) > 0) events.push(...dueItems(state, block, MAX_DUE).flatMap((item) => postpone(state, item) ?? []));
   for (const item of dueItems(state, block, MAX_DUE)) {
     const { key, kind, id } = item;
     // More than a block postpones: what follows keeps its order.

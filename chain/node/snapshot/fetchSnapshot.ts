@@ -112,7 +112,9 @@ async function fetchParts(incoming: IncomingSnapshot, { sources, refused, stoppe
     if (!isWanted(index)) return;
     if (value === undefined) return void unknown.add(source);
     try {
-      await taking.set(index, incoming.take(index, value).finally(() => taking.delete(index))).get(index);
+      const taken = incoming.take(index, value).finally(() => taking.delete(index));
+      taking.set(index, taken);
+      await taken;
       failures.delete(source);
     } catch (error) {
       if (!(error instanceof NodeError) || error.code !== 'BadSnapshot') throw error;
