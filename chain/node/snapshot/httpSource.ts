@@ -1,6 +1,6 @@
 // A peer's snapshots over its HTTP API.
 import type { Endpoint } from '../../client/endpointPool.js';
-import { ANSWER_WITHIN_MS, type SnapshotSource } from './fetchSnapshot.js';
+import { ANSWER_WITHIN_MS, type SnapshotSource } from './snapshotSource.js';
 
 /** `to`: only the newest of this block or before is of use. */
 export function httpSource({ url, transport }: Endpoint, to?: number): SnapshotSource {

@@ -2,7 +2,8 @@
 import type { Genesis } from '../../types.js';
 import { NodeError } from '../nodeError.js';
 import type { KnownSet } from '../trustedChanges.js';
-import { fetchSnapshot, type SnapshotSource } from './fetchSnapshot.js';
+import { fetchSnapshot } from './fetchSnapshot.js';
+import type { SnapshotSource } from './snapshotSource.js';
 import { discardIncoming, type IncomingSnapshot } from './incomingSnapshot.js';
 import { installSnapshot } from './installSnapshot.js';
 

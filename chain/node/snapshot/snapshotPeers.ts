@@ -1,6 +1,6 @@
 // Asks peers for snapshots over their links: a request and its answer are two messages, brought together here.
 import type { PeerMessages } from '../peerMessages.js';
-import { ANSWER_WITHIN_MS, type SnapshotSource } from './fetchSnapshot.js';
+import { ANSWER_WITHIN_MS, type SnapshotSource } from './snapshotSource.js';
 
 export interface AskSnapshot {
   /** False when there is no link. */
