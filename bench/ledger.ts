@@ -89,7 +89,7 @@ function* manyRecords(accounts: number, cases: number): Iterable<[string, string
       id, category: 'Economic', claimant: sha256Hex(`account ${i}`), respondent: sha256Hex(`account ${i + 1}`), remedy: 'Compensation', subject: '', amount: 300_000_000, claim: 'a claim of ordinary length, for the size of it',
       state: 'Evidence', tier: 1, draws: 0, height: 1, opened: 1, deadline, drawHeight: null, panel: [], sat: [], evidence: [], deposits: [], held: 0, decisions: [],
     };
-    yield [`case/${id}`, canonicalJson(record)];
+    yield [stateKeys.case(id), canonicalJson(record)];
     yield [`due/t/${String(deadline).padStart(16, '0')}/case/${id}`, '{}'];
   }
 }

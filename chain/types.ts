@@ -246,6 +246,8 @@ export const stateKeys = {
   waiting: (podUid: string) => `waiting/${podUid}`,
   /** → AgreementRecord, by agreement hash; never removed, so that what has ended stays ended. */
   agreement: (agreementHash: string) => `agreement/${agreementHash}`,
+  /** → CaseRecord */
+  case: (id: string) => `case/${id}`,
   /** → ValidatorSetIndex */
   validatorSets: 'validatorsets',
   /** → ValidatorSetRecord, by the first height that the set signs; never removed, so that every certificate can be checked. */

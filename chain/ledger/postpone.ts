@@ -1,6 +1,7 @@
 // A deadline that people have to keep is postponed, when it comes, by as long as the chain has stood still since it was set (ADR 33).
 import { governanceKeys } from '../governanceTypes.js';
-import { CASE_DUE, caseKey } from './court/caseLife.js';
+import { stateKeys } from '../types.js';
+import { CASE_DUE } from './court/caseLife.js';
 import { LEVEL_DUE } from './court/levelStatements.js';
 import { haltedSince, schedule, type DueItem } from './due/due.js';
 import { MESH_DUE, meshKey } from './fees/feeOperations.js';
@@ -26,7 +27,7 @@ interface Shown {
 
 /** Whatever else is due goes by the calendar. Null: shown nowhere. */
 const POSTPONED: Readonly<Record<string, Shown | null>> = {
-  [CASE_DUE]: { key: caseKey, field: 'deadline', kind: 'Dispute', what: "the case's deadline" },
+  [CASE_DUE]: { key: stateKeys.case, field: 'deadline', kind: 'Dispute', what: "the case's deadline" },
   [CLOSE_DUE]: { key: governanceKeys.proposal, field: 'closesAt', kind: 'Proposal', what: 'the end of the vote' },
   [EXECUTE_DUE]: { key: governanceKeys.proposal, field: 'executesAt', kind: 'Proposal', what: 'the end of the timelock' },
   [EMERGENCY_DUE]: { key: governanceKeys.emergency, field: 'until', kind: 'Proposal', what: 'the end of the measure' },

@@ -10,6 +10,7 @@ import { ballotState, caseIdOf, caseOf } from '../../chain/client/disputeObject.
 import { signInstruction } from '../../chain/client/instructions.js';
 import type { SignedInstruction } from '../../chain/instructionTypes.js';
 import type { Ballot, CaseRecord, CourtPayloads, Evidence } from '../../chain/courtTypes.js';
+import { stateKeys } from '../../chain/types.js';
 import { toHex } from '../../crypto/encoding.js';
 import type { ReceiptBundle } from '../../receipts/types.js';
 import { CliError } from '../bpci/cliError.js';
@@ -33,7 +34,7 @@ export function addDisputeCommands(program: Command, print: Print): void {
     print(
       await withChain(flags, async ({ client }) => {
         if (id === undefined) {
-          const cases = (await client.listState<CaseRecord>('case/')).map(({ value }) => value);
+          const cases = (await client.listState<CaseRecord>(stateKeys.case(''))).map(({ value }) => value);
           return isJson ? JSON.stringify(cases, null, 2) : caseTable(cases);
         }
         const found = await startingWith<CaseRecord>(client, 'case', id);

@@ -1,11 +1,12 @@
 // Ids of proposals and cases as people give them: tables show the beginning of one, so the beginning is enough where it fits no other.
 import type { ChainClient } from '../../chain/client/types.js';
 import { governanceKeys } from '../../chain/governanceTypes.js';
+import { stateKeys } from '../../chain/types.js';
 import { CliError } from '../bpci/cliError.js';
 
 const STORED = {
   proposal: { prefix: governanceKeys.proposal(''), list: 'kubectl enc proposals' },
-  case: { prefix: 'case/', list: 'kubectl enc disputes' },
+  case: { prefix: stateKeys.case(''), list: 'kubectl enc disputes' },
 } as const;
 
 type Lister = Pick<ChainClient, 'listState'>;

@@ -6,7 +6,7 @@ import type { ChainClient, FinalisedResult } from '../../chain/client/types.js';
 import { ballotCommitment } from '../../chain/courtBallot.js';
 import type { ArbitratorRecord, Ballot, CaseRecord } from '../../chain/courtTypes.js';
 import { genesisParameters } from '../../chain/ledger/parameters/parameters.js';
-import type { Genesis, Payloads, TransactionType } from '../../chain/types.js';
+import { stateKeys, type Genesis, type Payloads, type TransactionType } from '../../chain/types.js';
 import { sha256Hex } from '../../crypto/hash.js';
 import type { Layout } from '../stack/layout.js';
 
@@ -57,7 +57,7 @@ export class Arbitrators {
     const given = new Set<string>();
     const begun = Date.now();
     for (const deadline = begun + timeoutMs; Date.now() < deadline; await new Promise((resolve) => setTimeout(resolve, LOOK_MS))) {
-      const { value } = await this.reader.getState<CaseRecord>(`case/${caseId}`);
+      const { value } = await this.reader.getState<CaseRecord>(stateKeys.case(caseId));
       if (value?.state === 'Decided' || value?.state === 'Closed') return value;
       if (value) await this.#answer(value, upheld, given);
       else if (Date.now() > begun + OPEN_WITHIN_MS) throw new Error(`case ${caseId} was not opened within ${OPEN_WITHIN_MS / 1_000} s`);

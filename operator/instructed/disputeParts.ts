@@ -5,6 +5,7 @@ import type { Dispute, DisputeStatus } from '../../api/index.js';
 import { appealInstruction, ballotState, caseIdOf, disputeInstruction, filingInstruction } from '../../chain/client/disputeObject.js';
 import { hashOfJson } from '../../chain/client/hashOfJson.js';
 import type { CaseRecord } from '../../chain/courtTypes.js';
+import { stateKeys } from '../../chain/types.js';
 import { cutText } from '../../receipts/write/buildStatement.js';
 import { acceptedCondition } from './conditions.js';
 import type { InstructedParts, SeenInstructed } from './instructedKind.js';
@@ -63,7 +64,7 @@ function shown({ state, height, tier, deadline, held, panel, evidence, decisions
 export const disputeParts: InstructedParts<Dispute, CaseRecord> = {
   kind: 'Dispute',
   idOf: caseIdOf,
-  key: (id) => `case/${id}`,
+  key: stateKeys.case,
   instructions(chainId, spec) {
     const first = disputeInstruction(spec);
     const id = caseIdOf(chainId, spec);

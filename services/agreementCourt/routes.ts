@@ -67,7 +67,7 @@ export function courtRoutes(context: CourtContext): CourtRoute[] {
   }
   async function caseAt(path: Record<string, string>): Promise<CaseRecord> {
     const id = hashOf(path, 'id');
-    const { value } = await client.getState<CaseRecord>(`case/${id}`);
+    const { value } = await client.getState<CaseRecord>(stateKeys.case(id));
     if (!value) throw new CourtError('NotFound', `there is no case ${id}`, 'id');
     return value;
   }
@@ -91,7 +91,7 @@ export function courtRoutes(context: CourtContext): CourtRoute[] {
     { method: 'get', path: '/v1/agreements/{hash}', summary: 'One agreement by the hash its parties signed', handle: ({ path }) => agreementAt(path) },
     { method: 'post', path: '/v1/agreements', summary: 'Deploys an agreement: a signed agreement.deploy transaction', status: 202, handle: send('agreement.deploy', ofThisCourt) },
     { method: 'post', path: '/v1/agreements/verify', summary: 'Checks terms and signatures of an agreement: its hash, what is wrong, who has still to sign', handle: ({ body }) => verify(body, client.head().chainId) },
-    { method: 'get', path: '/v1/cases', summary: 'Cases, by state or category', query: ['state', 'category'], handle: ({ query }) => listCases(() => list<CaseRecord>('case/'), query) },
+    { method: 'get', path: '/v1/cases', summary: 'Cases, by state or category', query: ['state', 'category'], handle: ({ query }) => listCases(() => list<CaseRecord>(stateKeys.case('')), query) },
     { method: 'get', path: '/v1/cases/{id}', summary: 'One case', handle: ({ path }) => caseAt(path) },
     { method: 'get', path: '/v1/cases/{id}/evidence', summary: 'Its evidence, with what each piece was found to show', handle: async ({ path }) => (await caseAt(path)).evidence },
     { method: 'get', path: '/v1/cases/{id}/decisions', summary: 'Its decisions, tier by tier', handle: async ({ path }) => (await caseAt(path)).decisions },

@@ -30,7 +30,7 @@ export function takeOver(state: Overlay, block: BlockContext, { from, to }: Succ
   state.remove(successorKey(to));
   passOnUnbonding(state, from, to);
   for (const id of awaited(state, 'slash')) passOnSlash(state, `slash/${id}`, { from, to });
-  for (const id of awaited(state, 'case')) passOnCase(state, `case/${id}`, { from, to });
+  for (const id of awaited(state, 'case')) passOnCase(state, stateKeys.case(id), { from, to });
 }
 
 /** Only its owner could ask for what it has set aside there. What is still used is paid to the old key later. */

@@ -1,6 +1,7 @@
 // A case's way through the court: evidence, the draw of a panel, ballots committed and revealed, a decision, up to three tiers (agreement 9.2).
 import { formatAmount } from '../../../api/amounts.js';
 import type { CaseRecord, CaseState, CourtDecision } from '../../courtTypes.js';
+import { stateKeys } from '../../types.js';
 import { move, poolOf, shares } from '../accounts/money.js';
 import { schedule, unschedule } from '../due/due.js';
 import { Refusal } from '../ledgerError.js';
@@ -21,17 +22,16 @@ const DRAW_AFTER = 2;
 const MAX_DRAWS = 3;
 /** Blocks until a panel is sought again. */
 const DRAW_RETRY = 100;
-export const caseKey = (id: string): string => `case/${id}`;
 
 /** Throws Refusal 'UnknownCase'. */
 export function caseOf(state: Overlay, id: string): CaseRecord {
-  const record = state.read<CaseRecord>(caseKey(id));
+  const record = state.read<CaseRecord>(stateKeys.case(id));
   if (!record) throw new Refusal('UnknownCase', `there is no case ${id}`);
   return record;
 }
 
 export function writeCase(state: Overlay, record: CaseRecord): void {
-  state.write(caseKey(record.id), record);
+  state.write(stateKeys.case(record.id), record);
 }
 
 /** What a case is begun with; by the ledger itself it has no tier and no deposit. */

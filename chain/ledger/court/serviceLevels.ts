@@ -34,7 +34,7 @@ export function openWhenMissed(state: Overlay, block: BlockContext, { level, sec
   const { slaPenalty: amount } = block.parameters;
   if (!block.genesis.economy || ms < limitMs || amount === 0) return undefined;
   const id = levelCaseId(level, respondent, block.timestamp);
-  if (state.get(`case/${id}`) !== undefined) return undefined;
+  if (state.get(stateKeys.case(id)) !== undefined) return undefined;
   const claim = `${what} ${ms} ms; less than ${limitMs} ms are agreed (${section} ${level}): ${formatAmount(amount)}`;
   openByLedger(state, block, { id, category: 'Performance', respondent, remedy: 'Compensation', subject: '', amount, claim, evidence });
   return id;

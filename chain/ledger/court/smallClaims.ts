@@ -26,7 +26,7 @@ function upholdWhatWasFound(state: Overlay, block: BlockContext, record: CaseRec
   for (const key of keys) {
     const decision = placementAt(state, key);
     if (!decision || payerOf(state, decision.pod.namespace, '') !== claimant || state.get(compensatedKey(decision.pod.uid)) !== undefined) continue;
-    const found = state.read<CaseRecord>(`case/${levelCaseId(DECISION_LATENCY, respondent, decision.time)}`);
+    const found = state.read<CaseRecord>(stateKeys.case(levelCaseId(DECISION_LATENCY, respondent, decision.time)));
     const hash = sha256OfJson({ type: 'record', key } satisfies Evidence);
     if (found?.decisions.at(-1)!.decision !== 'Upheld' || !found.evidence.some((known) => known.by === '' && known.hash === hash)) continue;
     state.write(compensatedKey(decision.pod.uid), { case: id });

@@ -3,10 +3,10 @@ import type { Overlay } from '../state.js';
 import { haltedMs } from './halts.js';
 
 /** `at`: ms of block time; `height`: a block's. */
-export type Moment = { at: number } | { height: number };
+export type DueAt = { at: number } | { height: number };
 export interface DueItem {
   key: string;
-  moment: Moment;
+  moment: DueAt;
   kind: string;
   /** Of the record it is about; no slashes. */
   id: string;
@@ -16,18 +16,18 @@ const TIMES = 'due/t/';
 const HEIGHTS = 'due/h/';
 const DIGITS = 16;
 
-function dueKey(moment: Moment, kind: string, id: string): string {
+function dueKey(moment: DueAt, kind: string, id: string): string {
   const [prefix, value] = 'at' in moment ? [TIMES, moment.at] : [HEIGHTS, moment.height];
   return `${prefix}${String(value).padStart(DIGITS, '0')}/${kind}/${id}`;
 }
 
-export function schedule(state: Overlay, moment: Moment, kind: string, id: string): void {
+export function schedule(state: Overlay, moment: DueAt, kind: string, id: string): void {
   const halted = 'at' in moment ? haltedMs(state) : 0;
   state.write(dueKey(moment, kind, id), halted > 0 ? { haltedMs: halted } : {});
 }
 
 /** How long the chain has stood still since this was scheduled, ms. */
-export function haltedSince(state: Overlay, moment: Moment, kind: string, id: string): number {
+export function haltedSince(state: Overlay, moment: DueAt, kind: string, id: string): number {
   const scheduled = state.read<{ haltedMs?: number }>(dueKey(moment, kind, id));
   return scheduled ? haltedMs(state) - (scheduled.haltedMs ?? 0) : 0;
 }
@@ -35,7 +35,7 @@ export function haltedSince(state: Overlay, moment: Moment, kind: string, id: st
 /** When a deadline that is shown as `at` ends: after a halt, more can be due than one block postpones. */
 export const endOf = (state: Overlay, at: number, kind: string, id: string): number => at + haltedSince(state, { at }, kind, id);
 
-export function unschedule(state: Overlay, moment: Moment, kind: string, id: string): void {
+export function unschedule(state: Overlay, moment: DueAt, kind: string, id: string): void {
   const key = dueKey(moment, kind, id);
   if (state.get(key) !== undefined) state.remove(key);
 }

@@ -95,6 +95,6 @@ function returnStakes(state: Overlay, block: BlockContext, from: number): number
 
 /** For money, in a case that is open. Since version 2 their stake leaves as any does that is unbonded, and answers until then. */
 function suedAccounts(state: Overlay, { height }: BlockContext): ReadonlySet<string> {
-  const cases = protocolAt(state, height) < 2 ? [] : awaited(state, 'case').map((id) => state.read<CaseRecord>(`case/${id}`)!);
+  const cases = protocolAt(state, height) < 2 ? [] : awaited(state, 'case').map((id) => state.read<CaseRecord>(stateKeys.case(id))!);
   return new Set(cases.filter(({ amount }) => amount > 0).map(({ respondent }) => respondent));
 }

@@ -63,7 +63,7 @@ export class GovernedChain extends ReadyChain {
     return this.record<AccountRecord>(stateKeys.account(keyOf(name).publicKey))!;
   }
   case(id: string): CaseRecord {
-    return this.record<CaseRecord>(`case/${id}`)!;
+    return this.record<CaseRecord>(stateKeys.case(id))!;
   }
 
   registerArbitrators(names = ARBITRATORS): void {
