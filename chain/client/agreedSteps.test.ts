@@ -2,7 +2,8 @@
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { testStep, testValidators } from '../../receipts/testing/testValidators.js';
 import type { SetStep } from '../../receipts/types.js';
-import { BehindError, Validators } from './askValidators.js';
+import { Validators } from './askValidators.js';
+import { BehindError } from './faults.js';
 import type { ChainClientOptions } from './chainClient.js';
 import { silentLogger } from './clientLogger.js';
 import { EndpointPool } from './endpointPool.js';

@@ -7,8 +7,9 @@ import type { BlockHeader, Certificate, SetStep } from '../../receipts/types.js'
 import { provedAnswerMembers, type ProvedAnswer } from '../../receipts/verify/verifySavedHistory.js';
 import { batchPlaceShape } from '../batchSignature.js';
 import type { Acknowledgement, FinalisedBlock } from '../types.js';
+import { MAX_ANSWER_BYTES, type AnswerSize } from './transport.js';
 
-const MAX_BLOCK_ENTRIES = 100_000;
+export const MAX_BLOCK_ENTRIES = 100_000;
 const MAX_TEXT = 64 * 1024 * 1024;
 const anyText = text(0, MAX_TEXT);
 /** Members a newer validator may add are not read. */
@@ -19,6 +20,13 @@ const open =
     const known = value as Record<string, unknown>;
     return shape(Object.fromEntries(members.filter((name) => Object.hasOwn(known, name)).map((name) => [name, known[name]])), path);
   };
+
+/** A header, or the status of a node that knows a thousand validators. */
+export const SMALL: AnswerSize = { bytes: 512 * 1024, values: 30_000 };
+/** Its value is one text. */
+export const ONE_RECORD: AnswerSize = { ...SMALL, bytes: MAX_ANSWER_BYTES };
+/** What is said of so many transactions: each refused, with every character escaped. */
+export const sizeOfSubmissionAnswer = (transactions: number): AnswerSize => ({ bytes: Math.min(MAX_ANSWER_BYTES, 64 * 1024 * transactions), values: 100 * (transactions + 1) });
 
 export interface CertifiedHeader {
   header: BlockHeader;
@@ -69,6 +77,12 @@ export const STEPS_PATH = '/v1/validators/steps';
 export const stepsAnswer: Shape<{ steps: SetStep[] }> = open(object({ steps: array(setStepShape, 0, MAX_SET_STEPS) }), ['steps']);
 
 export const statusAnswer: Shape<{ height: number; syncing?: boolean }> = open(object({ height: integer() }, { syncing: literal(true, false) }), ['height', 'syncing']);
+
+const LAST_DATE = 8.64e15;
+const peerStatus = open(object({ address: text(1, 512), connected: literal(true, false), lastHeight: nullable(integer()) }), ['address', 'connected', 'lastHeight']);
+const halt = open(object({ since: integer(0, LAST_DATE), missing: array(json, 0, 1_000) }), ['since', 'missing']);
+/** Of a status, what is read of the other validators and of a halt. */
+export const standingAnswer: Shape<unknown> = open(object({ height: integer(), validators: array(peerStatus, 0, 1_000), halted: nullable(halt) }), ['height', 'validators', 'halted']);
 
 export interface SubmissionAnswer {
   acknowledgements: Acknowledgement[];

@@ -8,14 +8,10 @@ import { stepsAnswer, STEPS_PATH } from './answers.js';
 import { ChainError } from './chainError.js';
 import type { ClientLogger } from './clientLogger.js';
 import type { Endpoint, EndpointPool } from './endpointPool.js';
+import { BehindError, bodyOf, failureOf, faultOf, type Fault } from './faults.js';
 import { UnknownSetError, type KnownSets } from './knownSets.js';
 import type { Timing } from './timing.js';
-import { GONE, Line, reasonIn, TransportError, type Inflow } from './transport.js';
-
-/** A truthful answer that does not help yet: the validator is behind. Thrown by `read` functions. */
-export class BehindError extends Error {
-  override readonly name = 'BehindError';
-}
+import { Line, reasonIn, TransportError, type AnswerSize, type Inflow } from './transport.js';
 
 export interface Question<T> {
   path: string;
@@ -24,13 +20,7 @@ export interface Question<T> {
   timeoutMs: number;
   /** The answer may have megabytes: while they arrive nobody else is asked, and the time is longer (inflow.ts). */
   isLarge?: true;
-}
-
-type FaultKind = 'unreachable' | 'unverified' | 'behind' | 'missing' | 'gone';
-interface Fault {
-  endpoint: string;
-  kind: FaultKind;
-  fault: string;
+  most?: AnswerSize;
 }
 
 const MAX_PAUSE_MS = 500;
@@ -83,13 +73,11 @@ export class Validators {
   }
 
   /** What one validator answers, verified. Its health is kept up to date. */
-  async askOne<T>(endpoint: Endpoint, { path, read, timeoutMs }: Question<T>, signal?: AbortSignal, inflow?: Inflow): Promise<T> {
+  async askOne<T>(endpoint: Endpoint, { path, read, timeoutMs, most }: Question<T>, signal?: AbortSignal, inflow?: Inflow): Promise<T> {
     const began = performance.now();
     try {
-      const answer = await endpoint.transport.request({ path, timeoutMs: Math.min(timeoutMs, this.timing.requestMs), signal, inflow });
-      if (answer.status === 404) throw new MissingError(reasonIn(answer.body));
-      if (answer.status !== 200) throw new TransportError(answer.status === GONE ? 'Gone' : 'BadAnswer', `status ${answer.status}: ${reasonIn(answer.body)}`);
-      const value = await this.#readWithSets(endpoint, () => read(answer.body), signal);
+      const body = bodyOf(await endpoint.transport.request({ path, timeoutMs: Math.min(timeoutMs, this.timing.requestMs), signal, inflow, most }));
+      const value = await this.#readWithSets(endpoint, () => read(body), signal);
       endpoint.answered(performance.now() - began);
       return value;
     } catch (error) {
@@ -218,30 +206,7 @@ export class Validators {
     }
   }
 
-  failure({ path, timeoutMs }: { path: string; timeoutMs: number }, faults: Fault[], enough = 1): ChainError {
-    const kinds = new Set(faults.map(({ kind }) => kind));
-    const said = faults.map(({ endpoint, fault }) => `${endpoint}: ${fault}`).join('; ');
-    const what = path.split('?')[0];
-    const who = enough === 1 ? 'no validator' : `fewer than ${enough} validators`;
-    const details = { faults: faults.map(({ endpoint, fault }) => ({ endpoint, fault })) };
-    if (kinds.has('unverified')) return new ChainError('Unverified', `${who} gave an answer to ${what} that verifies (${said})`, details);
-    if (kinds.has('behind')) return new ChainError('Timeout', `${who} ${enough === 1 ? 'was' : 'were'} far enough within ${timeoutMs} ms for ${what} (${said})`, details);
-    if (kinds.has('gone')) return new ChainError('Pruned', said, details);
-    if (kinds.has('missing')) return new ChainError('NotFound', said, details);
-    return new ChainError('Unreachable', `${who} answered ${what} (${said})`, details);
+  failure(question: { path: string; timeoutMs: number }, faults: Fault[], enough = 1): ChainError {
+    return failureOf(question, faults, { enough, faulty: this.faulty });
   }
-}
-
-class MissingError extends Error {}
-
-function faultOf({ url }: Endpoint, error: unknown): Fault {
-  const kind = kindOf(error);
-  return { endpoint: url, kind, fault: error instanceof Error ? error.message : String(error) };
-}
-
-function kindOf(error: unknown): FaultKind {
-  if (error instanceof BehindError) return 'behind';
-  if (error instanceof MissingError) return 'missing';
-  if (error instanceof TransportError && error.code === 'Gone') return 'gone';
-  return error instanceof TransportError ? 'unreachable' : 'unverified';
 }

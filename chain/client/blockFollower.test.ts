@@ -1,5 +1,8 @@
 // Blocks come in order, verified, once each, whatever the validator that is followed does.
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { toHex } from '../../crypto/encoding.js';
+import { leafHashOfText } from '../../receipts/merkle/treeHash.js';
+import { UNHURRIED } from '../patience.js';
 import type { FinalisedBlock } from '../types.js';
 import type { Validators } from './askValidators.js';
 import { BlockFollower, causeToLook } from './blockFollower.js';
@@ -40,6 +43,23 @@ describe('blocks', () => {
     network.chain.commit();
     await expect.poll(() => later.heights.at(-1)).toBe(11);
     expect([live.heights.at(-1), past.heights.at(-1)]).toEqual([10, 10]);
+  });
+
+  it.each([
+    ['look routine', `{"operationType":"${UNHURRIED[0]}","x":"${'x'.repeat(100_000)}"}`, false],
+    ['lead to the log root of its header', '{"x":1}', true],
+  ])('have no receipts parsed that %s while no certificate covers them', async (_, text, isRooted) => {
+    const client = await network.startedClient();
+    const frontier = network.chain.snapshots.at(-1)!.frontier.clone();
+    frontier.append(leafHashOfText(text));
+    const root = isRooted ? { logSize: frontier.size, logRoot: toHex(frontier.root()) } : {};
+    await expect.poll(() => network.validators.some(isFollowed)).toBe(true);
+    network.validators.find(isFollowed)!.tamper = (answer, asked) => (asked === '/v1/events' ? { ...(answer as FinalisedBlock), header: { ...(answer as FinalisedBlock).header, ...root }, statements: [text] } : answer);
+    const parse = vi.spyOn(JSON, 'parse');
+    onTestFinished(() => parse.mockRestore());
+    network.chain.commit();
+    await expect.poll(() => client.head().height).toBe(2);
+    expect(parse.mock.calls.some(([parsed]) => parsed === text)).toBe(false);
   });
 
   describe('that nobody waits for may be held back from a client that runs for long', () => {

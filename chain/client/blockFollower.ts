@@ -5,15 +5,16 @@ import type { BlockHeader } from '../../receipts/types.js';
 import { mayBeHeld } from '../holding.js';
 import { LARGE_BYTES, whenLate } from '../inflow.js';
 import type { FinalisedBlock } from '../types.js';
-import { certifiedHeaders, finalisedBlock, statusAnswer } from './answers.js';
+import { certifiedHeaders, SMALL, statusAnswer } from './answers.js';
 import type { Validators } from './askValidators.js';
+import { charactersOf } from './blockEvents.js';
 import { BlockSources } from './blockSources.js';
 import type { ClientLogger } from './clientLogger.js';
 import type { Endpoint } from './endpointPool.js';
 import { followEvents } from './eventStream.js';
+import { faultOf } from './faults.js';
 import { unverified, type HeaderChain } from './headerChain.js';
 import { UnknownSetError } from './knownSets.js';
-import { parseAnswer } from '../../api/parseAnswer.js';
 import type { Timing } from './timing.js';
 import type { FinalisedResult } from './types.js';
 import { verifyBody } from './verifyBlock.js';
@@ -22,6 +23,9 @@ import { verifyBody } from './verifyBlock.js';
 const LONGEST_PAUSE = 40;
 /** Blocks may come without a pause and still be old: after so many `watchMs` the others are looked at where the blocks' time is not now, and where it is, for this clock may be wrong as well. */
 const LOOK_ANYWAY_EVERY = { old: 10, fresh: 300 };
+
+/** Characters of a block whose receipts may be parsed before a certificate covers them: {} takes thirty times its length in memory. */
+const MOST_UNPROVED = 64 * 1024;
 
 export type BlockListener = (block: FinalisedBlock, results: FinalisedResult[]) => void;
 
@@ -90,14 +94,14 @@ export class BlockFollower {
       const abort = new AbortController();
       const followed = (this.#current = { endpoint, abort, arrived: 0 });
       try {
-        await followEvents(endpoint, { from: before + 1, timing, hold: { ms: timing.holdMs, beats: false }, abort, onBlocks: (data) => this.#take(data), onText: (length) => (followed.arrived += length) });
+        await followEvents(endpoint, { from: before + 1, timing, hold: { ms: timing.holdMs, beats: false }, abort, onBlocks: (blocks) => this.#take(blocks), onText: (length) => (followed.arrived += length) });
       } catch (error) {
         if (this.#stopped.signal.aborted) return;
         logger.info('leaving an event stream', {
           code: codeOf(error),
           endpoint: endpoint.url,
           height: this.chain.head.height,
-          fault: (error as Error).message,
+          fault: faultOf(endpoint, error).fault,
         });
         // A set to which it shows no step is one that it made up, unless another validator has shown a step meanwhile.
         const fault: unknown = error instanceof UnknownSetError ? await this.validators.learnSets(endpoint).then(() => (steps.length > known ? undefined : error), (cause: unknown) => cause) : error;
@@ -109,29 +113,29 @@ export class BlockFollower {
     }
   }
 
-  /** Blocks that were seen before are passed over; a gap or anything that does not verify ends the stream. */
-  #take(data: string[]): void {
+  /** Anything that does not verify ends the stream. */
+  #take(blocks: FinalisedBlock[]): void {
     let together: FinalisedBlock[] = [];
-    for (const text of data) {
-      const block = finalisedBlock(parseAnswer(text), 'block');
-      if (block.header.height <= (together.at(-1)?.header ?? this.chain.head).height) continue;
+    for (const block of blocks) {
       together.push(block);
-      if (mayBeHeld(block)) continue;
+      if (charactersOf(block) <= MOST_UNPROVED && mayBeHeld(block)) continue;
       this.#extendBy(together);
       together = [];
     }
     if (together.length > 0) this.#extendBy(together);
   }
 
-  /** The last one's certificate covers the blocks before it by their hashes. */
+  /** The last one's certificate covers the blocks before it by their hashes; only then are their receipts parsed. */
   #extendBy(blocks: FinalisedBlock[]): void {
     let { frontier } = this;
-    const results = blocks.map((block) => {
-      const body = verifyBody(block, frontier);
-      frontier = body.frontier;
-      return body.results;
+    const results: FinalisedResult[][] = [];
+    this.chain.extendBy(blocks, () => {
+      for (const block of blocks) {
+        const body = verifyBody(block, frontier);
+        frontier = body.frontier;
+        results.push(body.results);
+      }
     });
-    this.chain.extendBy(blocks);
     this.frontier = frontier;
     this.#blockAt = performance.now();
     blocks.forEach((block, index) => this.options.onBlock(block, results[index]!));
@@ -181,10 +185,11 @@ export class BlockFollower {
   /** The certified header of the height that a validator claims; undefined when it is not above the head. */
   async #provedHeader(endpoint: Endpoint): Promise<BlockHeader | undefined> {
     const { requestMs: timeoutMs } = this.options.timing;
-    const { height } = await this.validators.askOne(endpoint, { path: '/v1/status', timeoutMs, read: (body) => statusAnswer(body, 'status') });
+    const { height } = await this.validators.askOne(endpoint, { path: '/v1/status', timeoutMs, most: SMALL, read: (body) => statusAnswer(body, 'status') });
     if (height <= this.chain.head.height) return undefined;
     return this.validators.askOne(endpoint, {
       path: `/v1/headers?from=${height}&limit=1`,
+      most: SMALL,
       timeoutMs,
       read: (body) => {
         const shown = certifiedHeaders(body, 'headers')[0];

@@ -2,7 +2,7 @@
 import { MerkleFrontier } from '../../receipts/merkle/merkleFrontier.js';
 import type { BlockHeader } from '../../receipts/types.js';
 import type { FinalisedBlock } from '../types.js';
-import { certifiedHeaders, finalisedBlock } from './answers.js';
+import { certifiedHeaders, finalisedBlock, SMALL } from './answers.js';
 import type { Validators } from './askValidators.js';
 import { unverified, type HeaderChain } from './headerChain.js';
 import { logEdgeAt } from './logEdge.js';
@@ -41,6 +41,7 @@ export class BlockReader {
   header(height: number): Promise<BlockHeader> {
     return this.validators.ask({
       path: `/v1/headers?from=${height}&limit=1`,
+      most: SMALL,
       timeoutMs: this.timing.callMs,
       read: (body) => {
         const shown = certifiedHeaders(body, 'headers')[0];

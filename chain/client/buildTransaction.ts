@@ -26,6 +26,15 @@ export function unsigned(body: TransactionBody): UnsignedTransaction {
   return { id: sha256Hex(text), text };
 }
 
+/** By which validators speak of the text: for what cannot be read, the hash of all of it. */
+export function idOfSent(raw: string): string {
+  try {
+    return unsigned((JSON.parse(raw) as { body: TransactionBody }).body).id;
+  } catch {
+    return sha256Hex(raw);
+  }
+}
+
 /** Throws CanonicalJsonError. */
 export function buildTransaction(body: TransactionBody, privateKey: string): BuiltTransaction {
   return signOne(unsigned(body), privateKey);

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { PolicySet } from '../../policy/types.js';
 import type { BlockHeader, ReceiptBundle, SetStep } from '../../receipts/types.js';
 import type { HistoryRange } from '../../receipts/verify/verifyHistory.js';
-import type { FinalisedBlock, Genesis, Payloads, TransactionType } from '../types.js';
+import type { Acknowledgement, FinalisedBlock, Genesis, Payloads, TransactionType } from '../types.js';
 import { agreedSteps } from './agreedSteps.js';
 import { Validators } from './askValidators.js';
 import { BlockFollower } from './blockFollower.js';
@@ -23,7 +23,7 @@ import { ReceiptReader } from './receiptReader.js';
 import { VerifyingStateReader } from './stateReader.js';
 import { Submitter } from './submitter.js';
 import { DEFAULT_TIMING, type Timing } from './timing.js';
-import type { ChainClient, FinalisedResult, ProvedHistory, Submission, SubmitOptions, VerifiedState } from './types.js';
+import type { ChainClient, Courier, FinalisedResult, ProvedHistory, Submission, SubmitOptions, VerifiedState } from './types.js';
 
 export interface ChainClientOptions {
   /** HTTP APIs of the validators, all of them if possible: http://host:port. */
@@ -53,11 +53,11 @@ function endProgram(error: ChainError): void {
 }
 
 /** Throws ChainError 'BadConfiguration' or TransportError 'BadEndpoint'. */
-export function createChainClient(options: ChainClientOptions): ChainClient {
+export function createChainClient(options: ChainClientOptions): ChainClient & Courier {
   return new VerifyingChainClient(options);
 }
 
-class VerifyingChainClient implements ChainClient {
+class VerifyingChainClient implements ChainClient, Courier {
   readonly chainId: string;
   readonly #blockTimeMs: number;
   readonly #timing: Timing;
@@ -164,6 +164,11 @@ class VerifyingChainClient implements ChainClient {
   async submit<T extends TransactionType>(type: T, payload: Payloads[T], options?: SubmitOptions): Promise<Submission> {
     this.#mustRun();
     return this.#submitter.submit(type, payload, options);
+  }
+
+  async handOn(type: TransactionType, raw: string): Promise<Acknowledgement[]> {
+    this.#mustRun();
+    return this.#submitter.handOn(type, raw);
   }
 
   async getState<T>(

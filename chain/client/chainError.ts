@@ -22,7 +22,7 @@ export type ChainErrorCode =
   | 'BadConfiguration';
 
 export interface ChainErrorDetails {
-  /** Of the first validator that refused. */
+  /** What most of those said that refused. */
   refusal?: { code: string; message: string; field?: string };
   /** Id of a transaction that some validators have stored, too few, or may have: it may be executed all the same. */
   stored?: string;

@@ -1,12 +1,11 @@
 // Reads one validator's stream of final blocks until it ends, falls silent or is left.
 import { preferHold, type Hold } from '../holding.js';
+import type { FinalisedBlock } from '../types.js';
+import { BlockEvents } from './blockEvents.js';
 import { ChainError } from './chainError.js';
 import type { Endpoint } from './endpointPool.js';
-import { SseParser } from './sseParser.js';
 import type { Timing } from './timing.js';
 import { TransportError } from './transport.js';
-
-const MAX_EVENT_LENGTH = 64 * 1024 * 1024;
 
 export interface EventStreamOptions {
   /** Height of the first block. */
@@ -15,8 +14,8 @@ export interface EventStreamOptions {
   hold: Hold;
   /** Leaves the stream; a reason that is a text is the error's, one that is a ChainError is thrown. */
   abort: AbortController;
-  /** The blocks that came together, as text; more are read when this resolves. */
-  onBlocks: (data: string[]) => void | Promise<void>;
+  /** The blocks that came together, consecutive and not verified; more are read when this resolves. */
+  onBlocks: (blocks: FinalisedBlock[]) => void | Promise<void>;
   /** So many more characters have come. */
   onText?: (length: number) => void;
 }
@@ -24,7 +23,7 @@ export interface EventStreamOptions {
 /** A validator that ends, or a network that does, tells no lies. */
 const isBroken = (error: unknown): boolean => ['ECONNRESET', 'EPIPE', 'ETIMEDOUT', 'ERR_STREAM_PREMATURE_CLOSE'].includes((error as NodeJS.ErrnoException).code ?? '');
 
-/** Returns only by throwing: TransportError, SseError, or what `onBlocks` threw. */
+/** Returns only by throwing: TransportError, or what BlockEvents or `onBlocks` threw. */
 export async function followEvents(endpoint: Endpoint, { from, timing, hold, abort, onBlocks, onText }: EventStreamOptions): Promise<never> {
   let why = 'the stream was closed';
   const idleMs = timing.idleMs + hold.ms;
@@ -36,11 +35,11 @@ export async function followEvents(endpoint: Endpoint, { from, timing, hold, abo
   try {
     const response = await endpoint.transport.stream(`/v1/events?from=${from}`, { timeoutMs: timing.requestMs, signal: abort.signal, headers: preferHold(hold) });
     response.setEncoding('utf8');
-    const parser = new SseParser(MAX_EVENT_LENGTH);
+    const events = new BlockEvents(from);
     for await (const text of response as AsyncIterable<string>) {
       idle.refresh();
       onText?.(text.length);
-      const blocks = parser.push(text).flatMap(({ event, data }) => (event === 'block' ? [data] : []));
+      const blocks = events.push(text);
       if (blocks.length > 0) await onBlocks(blocks);
     }
   } catch (error) {

@@ -2,9 +2,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { stateKeys } from '../types.js';
 import { vouchedSteps } from './agreedSteps.js';
-import { certifiedHeaders, stateAnswer, stepsAnswer, STEPS_PATH, type CertifiedHeader } from './answers.js';
-import { BehindError, type Validators } from './askValidators.js';
+import { certifiedHeaders, SMALL, stateAnswer, stepsAnswer, STEPS_PATH, type CertifiedHeader } from './answers.js';
+import type { Validators } from './askValidators.js';
 import { ChainError } from './chainError.js';
+import { BehindError } from './faults.js';
 import { unverified, type HeaderChain } from './headerChain.js';
 import type { Timing } from './timing.js';
 
@@ -64,6 +65,7 @@ export async function latestHeader(chain: HeaderChain, validators: Validators, t
   const question = {
     path: `/v1/state?key=${encodeURIComponent(stateKeys.currentPolicySet)}`,
     timeoutMs: timing.requestMs,
+    most: SMALL,
     read: (body: unknown): CertifiedHeader => {
       const { header, certificate } = stateAnswer(body, 'answer');
       chain.certify({ header, certificate });

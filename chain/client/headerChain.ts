@@ -64,10 +64,14 @@ export class HeaderChain {
     this.#accept(certified.header, this.certify(certified));
   }
 
-  /** Takes consecutive headers: linked one by one, and certified through the last one's certificate, which covers its ancestors by their hashes. Throws ChainError 'Unverified'. */
-  extendBy(headers: readonly CertifiedHeader[]): void {
-    const last = headers.at(-1);
-    if (last) this.#accept(last.header, this.mustExtendBy(headers));
+  /**
+   * Takes consecutive headers: linked one by one, and certified through the last one's certificate, which covers its ancestors by their hashes. Throws ChainError
+   * 'Unverified', or what `checkBodies` does, which is called once they are proved.
+   */
+  extendBy(headers: readonly CertifiedHeader[], checkBodies?: () => void): void {
+    const hash = this.mustExtendBy(headers);
+    checkBodies?.();
+    this.#accept(headers.at(-1)?.header ?? this.head, hash);
   }
 
   /** The last one's hash when extendBy would take them. Throws ChainError 'Unverified'. */

@@ -3,7 +3,8 @@ import type { Statement } from '../../receipts/types.js';
 import type { HistoryRange } from '../../receipts/verify/verifyHistory.js';
 import { verifyPart, type ProvedAnswer } from '../../receipts/verify/verifySavedHistory.js';
 import { historyAnswer } from './answers.js';
-import { BehindError, type Validators } from './askValidators.js';
+import type { Validators } from './askValidators.js';
+import { BehindError } from './faults.js';
 import { unverified, type HeaderChain } from './headerChain.js';
 import type { ProvedHistory } from './types.js';
 

@@ -25,6 +25,13 @@ describe('policy set', () => {
     await expect.poll(() => names(client.policySet())).toEqual(['first', 'second']);
   });
 
+  it('has its members in the order of the ledger, in whichever they are answered', async () => {
+    network.chain.commitPolicySet([policy('first')]);
+    for (const liar of network.validators) liar.tamper = (answer, asked) => (asked.startsWith('/v1/objects/') ? Object.fromEntries(Object.entries(answer as object).reverse()) : answer);
+    const names = Object.keys((await network.startedClient()).policySet().policies[0]!.spec);
+    expect([names.length > 1, names]).toEqual([true, names.toSorted()]);
+  });
+
   it('is told to those who listen once it is in force, though one of them fails', async () => {
     const client = await network.startedClient();
     const told: string[][] = [];

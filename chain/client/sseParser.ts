@@ -21,6 +21,11 @@ export class SseParser {
 
   constructor(private readonly maxLength: number) {}
 
+  /** Characters of an event that has not ended. */
+  get unfinished(): number {
+    return this.#length;
+  }
+
   /** The events that the text completes; comments are dropped. Throws SseError. */
   push(text: string): ServerSentEvent[] {
     const isEnd = text.includes('\n\n') || (text.startsWith('\n') && this.#parts.at(-1)?.endsWith('\n'));

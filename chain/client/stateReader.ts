@@ -3,8 +3,9 @@ import { sha256Hex } from '../../crypto/hash.js';
 import { canonicalJson } from '../../crypto/canonicalJson.js';
 import { verifyStateProof } from '../../crypto/stateProof.js';
 import { LARGE_PAGE } from '../inflow.js';
-import { stateAnswer, stateListAnswer, type CertifiedHeader, type StateListAnswer } from './answers.js';
-import { BehindError, type Validators } from './askValidators.js';
+import { ONE_RECORD, stateAnswer, stateListAnswer, type CertifiedHeader, type StateListAnswer } from './answers.js';
+import type { Validators } from './askValidators.js';
+import { BehindError } from './faults.js';
 import { unverified, type HeaderChain } from './headerChain.js';
 import type { VerifiedState } from './types.js';
 
@@ -37,6 +38,7 @@ export class VerifyingStateReader {
     return this.validators.ask({
       path: `/v1/state?key=${encodeURIComponent(key)}`,
       timeoutMs,
+      most: ONE_RECORD,
       read: (body) => {
         const answer = stateAnswer(body, 'answer');
         this.#mustProve(answer, floor);
@@ -83,8 +85,10 @@ export class VerifyingStateReader {
       path: `/v1/objects/${hash}`,
       timeoutMs,
       read: (body) => {
-        if (sha256Hex(canonicalJson(body)) !== hash) throw unverified(`the object that was answered does not have the hash ${hash}`);
-        return body;
+        const text = canonicalJson(body);
+        if (sha256Hex(text) !== hash) throw unverified(`the object that was answered does not have the hash ${hash}`);
+        // As the ledger reads it: the hash says nothing of the order of members, which shows in verdicts.
+        return JSON.parse(text) as unknown;
       },
     });
   }

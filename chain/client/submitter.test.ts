@@ -24,7 +24,39 @@ afterEach(() => network.stop());
 const code = (expected: string, message = /./) =>
   expect.objectContaining({ code: expected, message: expect.stringMatching(message) as string }) as Error;
 
+describe('what another has signed', () => {
+  const handOn = async (endpoints = network.endpoints) => (await network.startedClient({ key: undefined, endpoints })).handOn('case.open', network.chain.transaction('case.open'));
+  const refuse = (validators: FakeValidator[], reason: string) => validators.forEach((one) => (one.refuse = () => ({ code: reason, message: 'no' })));
+
+  it('is handed to all without a key, whatever one says', async () => {
+    refuse(network.validators.slice(0, 1), 'CaseClosed');
+    expect(await handOn()).toHaveLength(2);
+    await expect.poll(() => network.validators.map(({ posts }) => posts.length)).toEqual([1, 1, 1, 1]);
+  });
+
+  it('is refused for the reason of most, though one takes it', async () => {
+    refuse(network.validators.slice(1, 2), 'CaseClosed');
+    refuse(network.validators.slice(2), 'Malformed');
+    await expect(handOn()).rejects.toThrow(code('Refused', /Malformed/));
+  });
+
+  it('is judged by one validator where no other is configured', async () => {
+    expect(await handOn(network.endpoints.slice(0, 1))).toHaveLength(1);
+    refuse(network.validators, 'Malformed');
+    await expect(handOn(network.endpoints.slice(0, 1))).rejects.toThrow(code('Refused'));
+  });
+});
+
 describe('submission', () => {
+  it.each([
+    ['text', 'x'.repeat(100_000), /larger than/],
+    ['values', Array(1_000).fill(0), /values/],
+  ])('reads no answer that is padded with %s', async (_, more, why) => {
+    const client = await network.startedClient();
+    for (const liar of network.validators) liar.tamper = (answer, asked) => (asked === '/v1/transactions' ? { ...(answer as object), more } : answer);
+    await expect(client.submit('reconcile.report', report)).rejects.toThrow(code('Unreachable', why));
+  });
+
   it('needs f+1 acknowledgements of distinct validators', async () => {
     const client = await network.startedClient();
     const submission = await client.submit('reconcile.report', report, { operationId: '00000000-0000-4000-8000-00000000abcd' });

@@ -7,11 +7,14 @@ import { MAX_VALIDITY, type Acknowledgement, type Payloads, type TransactionBody
 import { verifyAcknowledgement } from './acknowledgement.js';
 import type { Validators } from './askValidators.js';
 import { BatchSigner, FEW } from './batchSigner.js';
+import { idOfSent } from './buildTransaction.js';
 import { ChainError } from './chainError.js';
 import type { Endpoint } from './endpointPool.js';
+import { faultOf } from './faults.js';
 import type { HeaderChain } from './headerChain.js';
 import { unverified } from './headerChain.js';
 import type { AccountKey } from './keyFile.js';
+import { mostCommon } from './mostCommon.js';
 import { withTimeout, type PendingResults } from './pendingResults.js';
 import type { Timing } from './timing.js';
 import { TransactionSender, type SubmissionOutcome } from './transactionSender.js';
@@ -34,6 +37,15 @@ type Answer = { acknowledgement: Acknowledgement; by: string } | { refusal: Refu
 interface Member {
   endpoint: Endpoint;
   sender: TransactionSender;
+}
+
+interface Collecting {
+  needed: number;
+  /** So many refusals may be lies. */
+  faulty: number;
+  patient: boolean;
+  timeoutMs: number;
+  othersWithinMs: number;
 }
 
 export class Submitter {
@@ -70,7 +82,7 @@ export class Submitter {
     const patient = isPatient(type, payload);
     if (!patient) result.then(over, over);
     try {
-      const acknowledgements = await this.#collect(type, { id, raw }, { needed, patient, timeoutMs, othersWithinMs: isFollowed(type, payload) ? this.#soonMs() : this.timing.laterMs });
+      const acknowledgements = await this.#collect(type, { id, raw }, { needed, faulty: this.validators.faulty, patient, timeoutMs, othersWithinMs: isFollowed(type, payload) ? this.#soonMs() : this.timing.laterMs });
       return { receiptId: id, operationId, acknowledgements, finalised: (ms = this.timing.finalityMs) => withTimeout(result, id, ms) };
     } catch (error) {
       this.results.drop(id);
@@ -79,6 +91,12 @@ export class Submitter {
     } finally {
       if (patient) over();
     }
+  }
+
+  /** What another has signed, to all. Where fewer than f+1 validators are configured, all of these are believed. */
+  handOn(type: TransactionType, raw: string): Promise<Acknowledgement[]> {
+    const needed = this.validators.enough;
+    return this.#collect(type, { id: idOfSent(raw), raw }, { needed, faulty: needed - 1, patient: false, timeoutMs: this.timing.callMs, othersWithinMs: 0 });
   }
 
   /** While little is under way, what follows a pod's admission is asked sooner than others would have joined it. */
@@ -90,7 +108,7 @@ export class Submitter {
    * `needed` acknowledgements of distinct validators: of f+1, at least one is of an honest one. All are asked at once; what is patient goes
    * to the f+1 quickest first, to the others when one of these is slow or says no, and else to them later, many in one request.
    */
-  #collect(type: TransactionType, transaction: { id: string; raw: string }, { needed, patient, timeoutMs, othersWithinMs }: { needed: number; patient: boolean; timeoutMs: number; othersWithinMs: number }): Promise<Acknowledgement[]> {
+  #collect(type: TransactionType, transaction: { id: string; raw: string }, { needed, faulty, patient, timeoutMs, othersWithinMs }: Collecting): Promise<Acknowledgement[]> {
     /** By the validators' keys: their places in the set shift when it changes. */
     const acknowledged = new Map<string, Acknowledgement>();
     const refusals: Refusal[] = [];
@@ -100,7 +118,7 @@ export class Submitter {
     const decided = new AbortController();
     return new Promise<Acknowledgement[]>((resolve, reject) => {
       let pending = this.#senders.size;
-      const fail = (): void => reject(failure(type, transaction.id, { acknowledged: acknowledged.size, needed, refusals, silent, faulty: this.validators.faulty }));
+      const fail = (): void => reject(failure(type, transaction.id, { acknowledged: acknowledged.size, needed, refusals, silent, faulty }));
       const timer = setTimeout(fail, timeoutMs);
       const ask = (members: Member[]): void => {
         for (const member of members) void this.#persuade(member, transaction, decided.signal).then((answer) => count(member.endpoint.url, answer));
@@ -143,8 +161,7 @@ export class Submitter {
       return decided.aborted ? { fault: 'late' } : this.#read(outcome);
     } catch (error) {
       this.validators.note(endpoint, 'POST /v1/transactions', error);
-      const why = error instanceof ShapeError ? `an answer of the wrong form: ${error.message}` : (error as Error).message;
-      return { fault: why };
+      return { fault: `${error instanceof ShapeError ? 'an answer of the wrong form: ' : ''}${faultOf(endpoint, error).fault}` };
     }
   }
 
@@ -171,7 +188,7 @@ interface Count {
 /** More than f refusals hold one of an honest validator; what fewer say may be a lie. */
 function failure(type: string, id: string, { acknowledged, needed, refusals, silent, faulty }: Count): ChainError {
   const faults = [...silent].map(([endpoint, fault]) => ({ endpoint, fault }));
-  const refusal = mostCommon(refusals);
+  const refusal = mostCommon(refusals, ({ code }) => code, ({ message }) => message);
   // Each counts rates by itself: one that has not answered yet may take it.
   if (refusal && refusals.length > faulty)
     return new ChainError('Refused', `validators refused ${type}: ${refusal.code}: ${refusal.message}`, { refusal, ...(refusal.code === 'RateLimited' ? { stored: id } : {}), faults });
@@ -182,9 +199,4 @@ function failure(type: string, id: string, { acknowledged, needed, refusals, sil
     `${type} was acknowledged by ${acknowledged} validators, ${needed} are needed; without a usable answer: ${silentOnes || 'none'}${also}`,
     { ...(refusal ? { refusal } : {}), ...(acknowledged > 0 ? { stored: id } : {}), faults },
   );
-}
-
-function mostCommon(refusals: readonly Refusal[]): Refusal | undefined {
-  const count = ({ code }: Refusal) => refusals.filter((other) => other.code === code).length;
-  return refusals.toSorted((a, b) => count(b) - count(a))[0];
 }

@@ -1,7 +1,7 @@
 // Sends transactions to one validator, several in a request when they come close together.
 import { sha256Hex } from '../../crypto/hash.js';
 import type { Endpoint } from './endpointPool.js';
-import { submissionAnswer, type SubmissionAnswer } from './answers.js';
+import { sizeOfSubmissionAnswer, submissionAnswer, type SubmissionAnswer } from './answers.js';
 import type { Timing } from './timing.js';
 import { reasonIn, TransportError } from './transport.js';
 
@@ -95,7 +95,7 @@ export class TransactionSender {
     const began = performance.now();
     try {
       const body = JSON.stringify({ transactions: batch.map(({ raw }) => raw) });
-      const answer = await this.endpoint.transport.request({ method: 'POST', path: '/v1/transactions', body, timeoutMs: this.timing.requestMs });
+      const answer = await this.endpoint.transport.request({ method: 'POST', path: '/v1/transactions', body, timeoutMs: this.timing.requestMs, most: sizeOfSubmissionAnswer(batch.length) });
       if (answer.status !== 202) throw new TransportError('BadAnswer', `status ${answer.status}: ${reasonIn(answer.body)}`);
       const { acknowledgements, refusals } = submissionAnswer(answer.body, 'answer');
       this.endpoint.answered(performance.now() - began);

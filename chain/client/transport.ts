@@ -2,7 +2,7 @@
 import type { Agent, IncomingMessage } from 'node:http';
 import https from 'node:https';
 import { http, refuseUpgrade } from '../../api/http.js';
-import { parseAnswer } from '../../api/parseAnswer.js';
+import { parseAnswer, parseMessage } from '../../api/parseAnswer.js';
 import { readBody } from '../../api/readBody.js';
 import { LARGE_BYTES, whenLate } from '../inflow.js';
 
@@ -32,6 +32,13 @@ export interface Request {
   signal?: AbortSignal;
   /** Of an answer that may be large: its bytes are counted here, and those counted buy it time beyond `timeoutMs`. */
   inflow?: Inflow | undefined;
+  /** Of an answer that is asked for often, and never large: one that is padded would take the client's time. */
+  most?: AnswerSize | undefined;
+}
+export interface AnswerSize {
+  bytes: number;
+  /** Of its JSON, members counted twice. */
+  values: number;
 }
 export interface Inflow {
   count: (chunk: Buffer) => void;
@@ -56,7 +63,7 @@ export interface Answer {
 type GiveUp = (reason: Error) => void;
 
 const MAX_SOCKETS = 32;
-const MAX_ANSWER_BYTES = 16 * 1024 * 1024;
+export const MAX_ANSWER_BYTES = 16 * 1024 * 1024;
 
 /** What a validator says of its refusal, in an answer that is no success. */
 export function reasonIn(body: unknown): string {
@@ -92,8 +99,8 @@ export class Transport {
     try {
       const response = await this.#send(request, (begun) => (giveUp = begun));
       if (request.inflow) response.on('data', request.inflow.count);
-      const text = await readText(response);
-      return { status: response.statusCode ?? 0, body: parse(text, request.path) };
+      const text = await readText(response, request.most?.bytes);
+      return { status: response.statusCode ?? 0, body: parse(text, request) };
     } catch (cause) {
       if (cause instanceof TransportError) throw cause;
       if (late) throw new TransportError('TimedOut', `no answer within ${request.timeoutMs} ms`, { cause });
@@ -168,11 +175,11 @@ export async function requestOnce(endpoint: string, request: Request): Promise<A
   return transport.request(request).finally(() => transport.close());
 }
 
-const readText = (response: IncomingMessage): Promise<string> => readBody(response, MAX_ANSWER_BYTES, () => new TransportError('TooLarge', `the answer is larger than ${MAX_ANSWER_BYTES} bytes`));
+const readText = (response: IncomingMessage, most = MAX_ANSWER_BYTES): Promise<string> => readBody(response, most, () => new TransportError('TooLarge', `the answer is larger than ${most} bytes`));
 
-function parse(text: string, path: string): unknown {
+function parse(text: string, { path, most }: Request): unknown {
   try {
-    return parseAnswer(text);
+    return most ? parseMessage(text, most.values) : parseAnswer(text);
   } catch (cause) {
     throw new TransportError('BadAnswer', `${path.split('?')[0]} was answered with what is no JSON: ${(cause as Error).message.slice(0, 100)}`, { cause });
   }

@@ -39,6 +39,11 @@ export interface ProvedHistory {
   saved: SavedHistory;
 }
 
+export interface Courier {
+  /** Sends a transaction that another has signed, in its canonical JSON; resolves and rejects as `submit`, and needs no key. */
+  handOn(type: TransactionType, raw: string): Promise<Acknowledgement[]>;
+}
+
 /** Errors are ChainError with code: Unreachable (fewer than f+1 validators answered), Refused (validators refused it; has their code and reason), Timeout, Expired, Unverified (no answer verified), NotFound (f+1 validators have none), NoKey, NotStarted, Stopped. */
 export interface ChainClient {
   readonly chainId: string;

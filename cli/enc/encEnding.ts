@@ -1,5 +1,6 @@
 // Exit code and line for anything that ends kubectl enc: 1 when the answer is no, 2 when there is none, for the input is bad or nobody answers.
 import { ChainError } from '../../chain/client/chainError.js';
+import { mostCommon } from '../../chain/client/mostCommon.js';
 import { CliError, endingOf } from '../bpci/cliError.js';
 import { oneLine } from '../../api/oneLine.js';
 
@@ -22,8 +23,8 @@ export function encEnding(error: unknown): { exitCode: number; line: string } {
     const { exitCode, line } = endingOf(error);
     return { exitCode: error instanceof CliError ? exitCode : 2, line: oneLine(line) };
   }
-  // All validators say the same of what is not there: one of them is enough.
-  const [fault] = error.details.faults ?? [];
+  // Honest validators say the same of what is not there: one of them is enough.
+  const fault = mostCommon(error.details.faults ?? [], (one) => one.fault);
   const line = error.code === 'NotFound' && fault ? fault.fault : error.message;
   return { exitCode: ANSWERS.includes(error.code) ? 1 : 2, line: oneLine(`${line}${cureOf(error)}`) };
 }

@@ -23,6 +23,15 @@ describe('viewsOf', () => {
   });
 });
 
+describe('one of four that lies', () => {
+  const names = ['v0', 'v1', 'v2', 'v3'];
+  const halted = { halted: { since: 1_000, missing: [] } };
+  const halts = (answers: NodeStatus[]) => viewsOf(names, answers).some(({ haltedSince }) => haltedSince !== null);
+
+  it('makes no halt', () => expect([[answer(0, halted), answer(1)], [answer(0, halted), answer(1, halted), answer(2)], [answer(0, halted)]].map(halts)).toEqual([false, true, true]));
+  it('does not speak for another', () => expect(viewsOf(names, [answer(1, { syncing: true }), answer(1)])[1]).toMatchObject({ state: 'running' }));
+});
+
 describe('a validator that is cut off', () => {
   const cutOff = answer(0, { halted: { since: 1_000, missing: [1, 2].map((index) => ({ index, address: `v${index}`, since: 1_000 })) } });
   it.each<[string, NodeStatus[], string]>([

@@ -1,7 +1,9 @@
 // What each validator says of itself, and what the others say of those that do not answer: informative, believed by nobody.
+import { SMALL, standingAnswer } from '../../chain/client/answers.js';
 import { requestOnce } from '../../chain/client/transport.js';
 import type { NodeStatus } from '../../chain/node/api/context.js';
 import { isCutOff } from '../../chain/node/nodeStatus.js';
+import { faulty } from '../../receipts/quorum.js';
 
 const TIMEOUT_MS = 3_000;
 
@@ -16,18 +18,24 @@ export interface ValidatorView {
 
 async function statusOf(endpoint: string): Promise<NodeStatus | undefined> {
   try {
-    const { status, body } = await requestOnce(endpoint, { path: '/v1/status', timeoutMs: TIMEOUT_MS });
+    const { status, body } = await requestOnce(endpoint, { path: '/v1/status', timeoutMs: TIMEOUT_MS, most: SMALL });
+    standingAnswer(body, 'status');
     return status === 200 ? (body as NodeStatus) : undefined;
   } catch {
     return undefined;
   }
 }
 
+/** A halt counts that more than f tell of, or all that can. */
 export function viewsOf(addresses: readonly string[], answers: readonly NodeStatus[]): ValidatorView[] {
+  const inTouch = answers.filter((answer) => !isCutOff(answer));
+  const isHalted = inTouch.filter(({ halted }) => halted).length >= Math.min(faulty(addresses.length) + 1, inTouch.length);
   return addresses.map((address): ValidatorView => {
-    const own = answers.find((answer) => answer.address === address);
+    const claims = answers.filter((answer) => answer.address === address);
+    // One can be reached by two endpoints, and one can speak under the name of another.
+    const own = claims.find((claim) => !claim.syncing && !isCutOff(claim)) ?? claims[0];
     if (own && isCutOff(own)) return { address, state: 'cut off', height: own.height, haltedSince: null };
-    if (own) return { address, state: own.syncing ? 'syncing' : 'running', height: own.height, haltedSince: own.halted?.since ?? null };
+    if (own) return { address, state: own.syncing ? 'syncing' : 'running', height: own.height, haltedSince: isHalted ? (own.halted?.since ?? null) : null };
     const heard = answers.flatMap(({ validators }) => validators.filter((validator) => validator.address === address));
     const heights = heard.flatMap(({ lastHeight }) => lastHeight ?? []);
     const state = heard.length === 0 ? 'not asked' : heard.some(({ connected }) => connected) ? 'running' : 'not heard';

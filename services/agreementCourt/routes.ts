@@ -7,17 +7,15 @@ import { schemaErrors } from '../../api/validate/schemaErrors.js';
 import { validateAgreement } from '../../api/validate/validateAgreement.js';
 import type { Agreement } from '../../api/index.js';
 import { agreementHash, formErrors, verifyAgreementSignatures } from '../../chain/client/agreementSignatures.js';
-import type { ChainClient } from '../../chain/client/types.js';
+import type { ChainClient, Courier } from '../../chain/client/types.js';
 import { CASE_STATES, CATEGORIES, type CaseRecord } from '../../chain/courtTypes.js';
 import { stateKeys, type AgreementRecord, type TransactionType } from '../../chain/types.js';
 import { describe } from '../../receipts/shape.js';
 import { CourtError } from './courtError.js';
-import { readTransaction, relay, type Post } from './relay.js';
+import { readTransaction, relay } from './relay.js';
 
 export interface CourtContext {
-  client: Pick<ChainClient, 'getState' | 'listState' | 'head'>;
-  endpoints: string[];
-  post: Post;
+  client: Pick<ChainClient, 'getState' | 'listState' | 'head'> & Courier;
   jurisdiction: string;
   arbitrationThreshold: number;
   legalFrameworkVersion: string;
@@ -75,7 +73,7 @@ export function courtRoutes(context: CourtContext): CourtRoute[] {
     const raw = (body as { transaction?: unknown } | null)?.transaction;
     const { payload } = readTransaction(raw, type).body;
     check(payload as never, path);
-    return relay(context.endpoints, raw as string, context.post);
+    return relay(client, type, raw as string);
   };
   const aboutThisCase = ({ caseId }: { caseId?: unknown }, path: Record<string, string>): void => {
     if (caseId !== hashOf(path, 'id')) throw new CourtError('BadRequest', `transaction.body.payload.caseId: is not the case of the path, ${path['id']}`, 'transaction.body.payload.caseId');

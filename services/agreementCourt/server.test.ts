@@ -8,6 +8,7 @@ import { askAhead } from '../../api/testing/askAhead.js';
 import { sample } from '../../api/testing/samples.js';
 import { unendingPost } from '../../api/testing/unendingPost.js';
 import { ChainError } from '../../chain/client/chainError.js';
+import type { Courier } from '../../chain/client/types.js';
 import type { CaseRecord } from '../../chain/courtTypes.js';
 import type { Genesis } from '../../chain/types.js';
 import { mustAgree } from './start.js';
@@ -18,19 +19,14 @@ const DEEP = '['.repeat(50_000) + ']'.repeat(50_000);
 const ID = 'ab'.repeat(32);
 const one = { id: ID, state: 'Decided', category: 'Economic', evidence: [{ type: 'record' }], decisions: [{ tier: 1 }] } as unknown as CaseRecord;
 const records: Record<string, unknown> = { [`case/${ID}`]: one, [`agreement/${ID}`]: { agreementId: 'payments', state: 'InForce' } };
-let answers: { status: number; body: unknown }[] = [];
-let posted: string[] = [];
+const handOn = vi.fn<Courier['handOn']>(() => Promise.reject(new ChainError('Unreachable', 'nobody answers')));
+const refusal = (code: string, message: string, by: 'Refused' | 'Unreachable' = 'Refused') => new ChainError(by, `${code}: ${message}`, { refusal: { code, message } });
 const context: CourtContext = {
   client: {
     getState: <T>(key: string) => (key.includes('ff'.repeat(32)) ? Promise.reject(new ChainError('Unreachable', 'nobody answers')) : Promise.resolve({ value: records[key] as T | undefined, height: 9 })),
     listState: <T>(prefix: string) => Promise.resolve(Object.entries(records).filter(([key]) => key.startsWith(prefix)).map(([key, value]) => ({ key, value: value as T }))),
     head: () => ({ chainId: 'enc-test', height: 9 }) as never,
-  },
-  endpoints: ['http://a', 'http://b'],
-  post: (endpoint, raw) => {
-    posted.push(`${endpoint} ${raw.length}`);
-    const answer = answers.shift();
-    return answer ? Promise.resolve(answer) : Promise.reject(new Error('refused'));
+    handOn,
   },
   jurisdiction: 'US-DE',
   arbitrationThreshold: 200,
@@ -111,31 +107,30 @@ describe('agreements are verified', () => {
 });
 
 describe('what parties signed is handed on', () => {
-  it('to the next validator when one does not answer, and to none when it is about another case', async () => {
-    posted = [];
-    answers = [];
-    expect(await ask('POST', `/v1/cases/${ID}/appeals`, signed('case.appeal', { caseId: ID }))).toMatchObject({ status: 503 });
-    expect(posted).toHaveLength(2);
-    answers = [{ status: 202, body: { acknowledgements: [{}], refusals: [] } }];
-    expect((await ask('POST', `/v1/cases/${ID}/appeals`, signed('case.appeal', { caseId: ID }))).status).toBe(202);
-    expect(await ask('POST', `/v1/cases/${ID}/appeals`, signed('case.appeal', { caseId: 'cd' }))).toMatchObject({ status: 400 });
+  const appeal = (caseId = ID) => ask('POST', `/v1/cases/${ID}/appeals`, signed('case.appeal', { caseId }));
+
+  it('and taken when validators have signed for it; to none when it is about another case', async () => {
+    handOn.mockClear();
+    expect(await appeal()).toMatchObject({ status: 503 });
+    const acknowledgements = [0, 2].map((validator) => ({ transactionId: ID, validator, height: 9, signature: ID + ID }));
+    handOn.mockResolvedValueOnce(acknowledgements);
+    expect(await appeal()).toEqual({ status: 202, body: { acknowledgements, refusals: [] } });
+    expect(await appeal('cd')).toMatchObject({ status: 400 });
+    expect(handOn.mock.calls).toEqual(Array(2).fill(['case.appeal', signed('case.appeal', { caseId: ID }).transaction]));
   });
 
-  it('to all, and one that is at fault itself decides nothing', async () => {
-    const taken = { status: 202, body: { acknowledgements: [{}], refusals: [] } };
-    for (const fault of [{ status: 500, body: { error: { code: 'Internal', message: 'a fault' } } }, { status: 403, body: { error: { code: 'NotAValidator', message: 'voted out' } } }]) {
-      answers = [fault, taken];
-      expect((await ask('POST', `/v1/cases/${ID}/appeals`, signed('case.appeal', { caseId: ID }))).status).toBe(202);
-    }
+  it('and what too few refuse is to be sent again', async () => {
+    handOn.mockRejectedValueOnce(refusal('CaseClosed', 'do not send it again', 'Unreachable'));
+    expect((await appeal()).status).toBe(503);
   });
 
   it('and what is beyond its sender’s rate is to be sent again', async () => {
-    answers = [0, 1].map(() => ({ status: 200, body: { refusals: [{ code: 'RateLimited', message: 'in a minute' }] } }));
-    expect(await ask('POST', `/v1/cases/${ID}/appeals`, signed('case.appeal', { caseId: ID }))).toMatchObject({ status: 503, body: { error: { message: expect.stringContaining('RateLimited: in a minute') as string } } });
+    handOn.mockRejectedValueOnce(refusal('RateLimited', 'in a minute'));
+    expect(await appeal()).toMatchObject({ status: 503, body: { error: { message: expect.stringContaining('RateLimited: in a minute') as string } } });
   });
 
-  it('and a validator’s refusal is the answer', async () => {
-    answers = [{ status: 200, body: { acknowledgements: [], refusals: [{ code: 'BadSignature', message: 'not by its sender' }] } }];
+  it('and the validators’ refusal is the answer', async () => {
+    handOn.mockRejectedValueOnce(refusal('BadSignature', 'not by its sender'));
     expect(await ask('POST', '/v1/cases', signed('case.open'))).toMatchObject({ status: 422, body: { error: { message: 'BadSignature: not by its sender' } } });
   });
 
@@ -157,6 +152,7 @@ describe('bad input', () => {
     ['POST', '/v1/cases', '{', 400, 'BadJson'],
     ['POST', '/v1/cases', {}, 400, 'BadRequest'],
     ['POST', '/v1/cases', { transaction: 'x' }, 400, 'BadRequest'],
+    ['POST', '/v1/cases', { transaction: '{"body":{"type":"case.open","payload":{}},"signature":"\ud800"}' }, 400, 'BadRequest'],
     ['POST', '/v1/cases', signed('stake.bond'), 400, 'BadRequest'],
     ['POST', '/v1/cases', { transaction: `{"body":{"type":${DEEP}}}` }, 400, 'BadRequest'],
     ['POST', '/v1/agreements', { transaction: `{"body":{"type":"agreement.deploy","payload":{"spec":{"jurisdiction":${DEEP}}}}}` }, 422, 'Refused'],
@@ -173,16 +169,16 @@ describe('bad input', () => {
 
   it('with a body waits for validators with only so many others', async () => {
     const ends: (() => void)[] = [];
-    const waiting = vi.spyOn(context, 'post').mockImplementation(() => new Promise((resolve) => ends.push(() => resolve({ status: 202, body: {} }))));
+    const waiting = handOn.mockImplementation(() => new Promise((resolve) => ends.push(() => resolve([]))));
     const other = await serve(courtApplication(context, (error) => reported.push(error)), '127.0.0.1', 0);
     const open = async () => (await fetch(`http://127.0.0.1:${(other.address() as AddressInfo).port}/v1/cases`, { method: 'POST', body: JSON.stringify(signed('case.open')).padEnd(480 * 1024) })).status;
     const first = Array.from({ length: 32 }, open);
-    await vi.waitFor(() => expect(ends).toHaveLength(32 * context.endpoints.length), 10_000);
+    await vi.waitFor(() => expect(ends).toHaveLength(32), 10_000);
     expect(await open()).toBe(503);
-    waiting.mockResolvedValue({ status: 202, body: {} });
+    waiting.mockResolvedValue([]);
     for (const end of ends) end();
     expect(new Set([...(await Promise.all(first)), await open()])).toEqual(new Set([202]));
-    waiting.mockRestore();
+    waiting.mockReset();
     other.close().closeAllConnections();
   });
 
@@ -199,7 +195,6 @@ describe('bad input', () => {
     const body = fc.oneof(fc.json(), fc.string(), fc.jsonValue().map((transaction) => ({ transaction })), fc.jsonValue().map((payload) => signed('case.evidence', payload)));
     await fc.assert(
       fc.asyncProperty(path, body, async (at, value) => {
-        answers = [];
         expect((await ask('POST', at, value)).status).not.toBe(500);
       }),
       { numRuns: 150 },

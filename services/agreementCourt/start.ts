@@ -7,7 +7,6 @@ import { untilReached } from '../../chain/client/untilReached.js';
 import type { Genesis } from '../../chain/types.js';
 import type { CourtConfig } from './config.js';
 import { CourtError } from './courtError.js';
-import { postToValidator } from './relay.js';
 import { courtApplication, serve } from './server.js';
 
 const BPI = 1_000_000;
@@ -28,7 +27,7 @@ export async function startCourt(config: CourtConfig, print: (line: string) => v
   const { bpciEndpoint: endpoints, genesis, jurisdiction, arbitrationThreshold, legalFrameworkVersion, courtApiPort, host } = config;
   const client = createChainClient({ endpoints, genesis, timing: { startMs: TRY_MS } });
   let ready = false;
-  const context = { client, endpoints, post: postToValidator, jurisdiction, arbitrationThreshold, legalFrameworkVersion, ready: () => ready };
+  const context = { client, jurisdiction, arbitrationThreshold, legalFrameworkVersion, ready: () => ready };
   const app = courtApplication(context, (error) => print(`error: ${(error as Error).stack ?? String(error)}`));
   const server = await serve(app, host, courtApiPort);
   const stop = async () => {

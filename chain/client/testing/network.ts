@@ -1,6 +1,6 @@
 // A FakeChain with its validators' servers and clients that are quick to lose patience; everything is stopped together.
 import { createChainClient, type ChainClientOptions } from '../chainClient.js';
-import type { ChainClient } from '../types.js';
+import type { ChainClient, Courier } from '../types.js';
 import type { Timing } from '../timing.js';
 import { FakeChain } from './fakeChain.js';
 import { FakeValidator } from './fakeValidator.js';
@@ -37,14 +37,14 @@ export class FakeNetwork {
     return this.validators.map(({ url }) => url);
   }
 
-  client(options: Partial<ChainClientOptions> = {}): ChainClient {
+  client(options: Partial<ChainClientOptions> = {}): ChainClient & Courier {
     const { endpoints, chain } = this;
     const client = createChainClient({ endpoints, genesis: chain.genesis, key: chain.account, ...options, timing: { ...QUICK, ...options.timing } });
     this.#clients.push(client);
     return client;
   }
 
-  async startedClient(options: Partial<ChainClientOptions> = {}): Promise<ChainClient> {
+  async startedClient(options: Partial<ChainClientOptions> = {}): Promise<ChainClient & Courier> {
     const client = this.client(options);
     await client.start();
     return client;

@@ -68,3 +68,17 @@ it.each([
   }
   expect([(await fetch(`${urls[0]}/v1/halt`)).status, asked]).toEqual([503, times]);
 });
+
+it('asks the next beside one that is silent, which is asked last from then on', async () => {
+  const servers = [createServer(() => undefined), createServer((_request, response) => response.end('receipt'))];
+  await Promise.all(servers.map((server) => new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))));
+  for (const server of servers) onTestFinished(() => server.close().closeAllConnections());
+  const pool = new EndpointPool(servers.map((server) => `http://127.0.0.1:${(server.address() as AddressInfo).port}`), DEFAULT_TIMING);
+  const [silent] = pool.endpoints;
+  const answered = new Promise((resolve) => {
+    const response = { writeHead: vi.fn(), end: (body: string) => resolve([body, silent!.failures]) } as unknown as ServerResponse;
+    forwardSigned(through(pool, 3_000), () => undefined, { add: vi.fn() } as unknown as HeldBytes)({ method: 'GET', url: '/v1/halt', headers: {} } as IncomingMessage, response);
+  });
+  expect(await answered).toEqual(['receipt', 0]);
+  await expect.poll(() => pool.ordered(performance.now()).at(-1), { timeout: 10_000 }).toBe(silent);
+}, 15_000);

@@ -2,7 +2,8 @@
 import { randomUUID } from 'node:crypto';
 import type { RequestListener } from 'node:http';
 import type { HeldBytes } from '../../../api/heldBytes.js';
-import type { EndpointPool } from '../../client/endpointPool.js';
+import { settlesWithin } from '../../../api/settlesWithin.js';
+import type { Endpoint, EndpointPool } from '../../client/endpointPool.js';
 import { GONE } from '../../client/transport.js';
 import { ApiError } from '../api/apiError.js';
 
@@ -44,22 +45,36 @@ export function forwardSigned(forwarding: Forwarding, own: RequestListener, held
   };
 }
 
-/** The best first, until one has what is asked for; else the refusal that tells most. */
-async function ask({ pool, timeoutMs, reaches }: Forwarding, path: string, headers: Record<string, string>): Promise<Answer> {
-  const refusals: Answer[] = [];
-  const refusal = (code: number) => refusals.find(({ status }) => status === code);
-  const absent = () => refusal(GONE) ?? refusal(404);
-  for (const { transport } of pool.ordered(performance.now())) {
-    // With an answer at hand, one that is silent must not use up the time that the caller waits.
-    const answer = await transport.text(path, absent() ? Math.ceil(timeoutMs / 3) : timeoutMs, headers).catch(() => undefined);
-    // Node's client takes any three digits for a status; its server throws at some.
-    if (!answer || answer.status < 200 || answer.status >= 600) continue;
-    if (answer.status !== 200) refusals.push(answer);
-    // Its reader asks here for the tiles next. The size is a checkpoint's second line.
-    else if (path !== CHECKPOINT || (await reaches(Number(answer.body.split('\n', 2)[1])))) return answer;
-    else refusals.push(notYet('this relay does not have the entries of the newest checkpoint yet; try again, or ask a validator'));
+/** The best first, and the next beside one that is slow, until one has what is asked for; else the refusal that tells most. */
+async function ask(forwarding: Forwarding, path: string, headers: Record<string, string>): Promise<Answer> {
+  const answers: Answer[] = [];
+  const withStatus = (code: number) => answers.find(({ status }) => status === code);
+  const absent = () => withStatus(GONE) ?? withStatus(404);
+  const open = new Set<Promise<void>>();
+  const turnMs = forwarding.timeoutMs / 3;
+  for (const endpoint of forwarding.pool.ordered(performance.now())) {
+    const asked: Promise<void> = askOne(forwarding, endpoint, path, headers).then((answer) => {
+      open.delete(asked);
+      if (answer) answers.push(answer);
+    });
+    open.add(asked);
+    await settlesWithin(Promise.race(open), turnMs);
+    if (withStatus(200)) break;
   }
-  return absent() ?? refusal(400) ?? refusals[0] ?? notYet('no validator answers this relay at the moment; try again, or ask one of them');
+  // With an answer at hand, one that is silent must not use up the time that the caller waits.
+  while (open.size > 0 && !withStatus(200)) {
+    if (!(await settlesWithin(Promise.race(open), turnMs)) && absent()) break;
+  }
+  return withStatus(200) ?? absent() ?? withStatus(400) ?? answers[0] ?? notYet('no validator answers this relay at the moment; try again, or ask one of them');
+}
+
+async function askOne({ timeoutMs, reaches }: Forwarding, endpoint: Endpoint, path: string, headers: Record<string, string>): Promise<Answer | undefined> {
+  const answer = await endpoint.transport.text(path, timeoutMs, headers).catch(() => endpoint.failed(performance.now()));
+  // Node's client takes any three digits for a status; its server throws at some.
+  if (!answer || answer.status < 200 || answer.status >= 600) return undefined;
+  // Its reader asks here for the tiles next. The size is a checkpoint's second line.
+  if (answer.status !== 200 || path !== CHECKPOINT || (await reaches(Number(answer.body.split('\n', 2)[1])))) return answer;
+  return notYet('this relay does not have the entries of the newest checkpoint yet; try again, or ask a validator');
 }
 
 function notYet(message: string): Answer {

@@ -115,8 +115,11 @@ it('has routine blocks held back only while nobody follows it', async () => {
   }
 });
 
-it('leaves one that sends an old block again and again', async () => {
-  const event = `event: block\ndata: ${JSON.stringify(await set.get(0, '/v1/blocks/1'))}\n\n`;
+it.each([
+  ['an old block', 'block', 'block 1 was sent where block'],
+  ['what is no block', 'other', 'it has given no block for'],
+])('leaves one that sends %s again and again', async (_, name, why) => {
+  const event = `event: ${name}\ndata: ${JSON.stringify(await set.get(0, '/v1/blocks/1'))}\n\n`;
   const repeating = createServer((request, response) => {
     if (!request.url!.startsWith('/v1/events')) return void response.writeHead(404).end('{}');
     const timer = setInterval(() => response.write(event), 500);
@@ -127,7 +130,7 @@ it('leaves one that sends an old block again and again', async () => {
   await stopRelay();
   relay = startRelay(`http://127.0.0.1:${(repeating.address() as { port: number }).port}`, set.endpoint(1), set.endpoint(2));
   await reached((await (await report(direct, 'new')).finalised()).height);
-  expect(readFileSync(path.join(set.directory, 'relay', 'node.log'), 'utf8')).toContain('it has given no block for');
+  expect(readFileSync(path.join(set.directory, 'relay', 'node.log'), 'utf8')).toContain(why);
 });
 
 it('follows another when the one that it follows dies, and goes on where it was after a restart', async () => {

@@ -5,7 +5,6 @@ import type { Server } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { settlesWithin } from '../../../api/settlesWithin.js';
 import { hostAndPort } from '../../../api/listen.js';
-import { parseAnswer } from '../../../api/parseAnswer.js';
 import { VERSION } from '../../../api/version.js';
 import { generateEd25519 } from '../../../crypto/ed25519.js';
 import { utf8 } from '../../../crypto/encoding.js';
@@ -13,7 +12,8 @@ import { sha256Hex } from '../../../crypto/hash.js';
 import { verifyCertificates } from '../../../receipts/certificates.js';
 import { faulty } from '../../../receipts/quorum.js';
 import type { SetStep } from '../../../receipts/types.js';
-import { finalisedBlock, statusAnswer } from '../../client/answers.js';
+import { SMALL, statusAnswer } from '../../client/answers.js';
+import { charactersOf } from '../../client/blockEvents.js';
 import { BlockSources } from '../../client/blockSources.js';
 import { ChainError } from '../../client/chainError.js';
 import { EndpointPool, type Endpoint } from '../../client/endpointPool.js';
@@ -223,7 +223,7 @@ export class Relay {
 
   /** Not of those that are catching up themselves. Rejects with TransportError when no other answers. */
   async #heightOfOthers(): Promise<Omit<Look, 'own'>> {
-    const ask = async ({ transport }: Endpoint) => statusAnswer((await transport.request({ path: '/v1/status', timeoutMs: DEFAULT_TIMING.requestMs, signal: this.#stopped.signal })).body, 'status');
+    const ask = async ({ transport }: Endpoint) => statusAnswer((await transport.request({ path: '/v1/status', timeoutMs: DEFAULT_TIMING.requestMs, most: SMALL, signal: this.#stopped.signal })).body, 'status');
     const heights = (await Promise.allSettled(this.#pool.endpoints.map(ask))).flatMap((answer) => (answer.status === 'fulfilled' && !answer.value.syncing ? answer.value.height : []));
     if (heights.length === 0) throw new TransportError('Unreachable', 'none of the validators is in sync and says how high it is');
     return { sure: heights.toSorted((a, b) => b - a)[Math.min(this.#enough, heights.length) - 1]!, highest: Math.max(...heights) };
@@ -303,12 +303,10 @@ export class Relay {
         timing: DEFAULT_TIMING,
         hold: { ms: holdMs, beats: true },
         abort,
-        onBlocks: async (data) => {
-          const blocks = data.map((text) => finalisedBlock(parseAnswer(text), 'block'));
+        onBlocks: async (blocks) => {
           if (blocks.length > 1) this.#verifyTogether(blocks);
-          const before = this.#chain.height;
           for (const block of blocks) await this.#take(block);
-          if (this.#chain.height > before) stale.refresh();
+          stale.refresh();
           this.#askAnewIfChanged();
         },
       });
@@ -327,9 +325,11 @@ export class Relay {
   /** Believes nothing that its certificate and its own execution do not show. Throws NodeError or ShapeError. */
   async #take(block: FinalisedBlock): Promise<void> {
     const { height } = block.header;
-    if (height <= this.#chain.height || this.#stopped.signal.aborted) return;
-    if (height !== this.#chain.height + 1) throw new NodeError('BadBlock', `block ${height} was sent where block ${this.#chain.height + 1} is next`);
-    await this.#chain.commit(this.#chain.checkFinal(block), block.certificate);
+    if (this.#stopped.signal.aborted) return;
+    const executed = this.#chain.checkFinal(block);
+    // They are not used, and could be there to take time.
+    if (charactersOf(block) > charactersOf({ ...block, statements: executed.execution.statements })) throw new NodeError('BadBlock', `block ${height} came with other receipts than its own`);
+    await this.#chain.commit(executed, block.certificate);
     this.#progress = new Moment();
     this.#metrics.blockTransactions.observe(block.transactions.length);
     for (const listener of this.#listeners) listener(height);

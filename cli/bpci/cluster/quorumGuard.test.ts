@@ -35,12 +35,14 @@ it.each<[string, Standing | undefined, RegExp]>([
 it.each<[string, (Standing | undefined)[]]>([
   ['a bare quorum decides', [standing(3, 4), undefined]],
   ['only one that is behind is cut off', [standing(3, 4), standing(1, 4, { height: 2, ...halted })]],
+  ['one of four claims a halt at a height that no other has', [standing(0, 4, { height: 1e9, ...halted }), standing(4, 4), standing(4, 4), standing(4, 4)]],
   ['the chain has yet to begin', [standing(2, 4, { height: 0, ...halted })]],
 ])('a rollout ends where %s', (_, all) => expect(beforeEnding(all)).toBeUndefined());
 
 it.each<[string, (Standing | undefined)[], RegExp]>([
   ['a quorum is missing, though nobody calls it a halt yet', [standing(3, 5)], /missing: v-3, v-4/],
   ['no block comes, though the one that started last cannot tell yet', [standing(4, 4), standing(4, 4, halted)], /chain-halted\.md/],
+  ['one of four denies the halt at a height that no other has', [standing(4, 4, { height: 1e9 }), ...Array<Standing>(3).fill(standing(4, 4, halted))], /chain-halted\.md/],
   ['nobody answers', [undefined], /a validator to tell/],
 ])('a rollout does not end where %s', (_, all, why) => expect(beforeEnding(all)).toMatch(why));
 
@@ -49,6 +51,7 @@ it.each<[string, (Standing | undefined)[], string[]]>([
   ['are only away for now', [standing(5, 7)], ['v-4', 'v-5', 'v-6']],
   ['have a new key', [standing(5, 5, { validators: [{ ...standing(5, 5).validators[4]!, address: 'v-4-1a2b3c4d' }] })], ['v-4']],
   ['were not removed, whatever one that is behind believes', [standing(7, 7, { height: 2 }), standing(5, 5)], ['v-4']],
+  ['one of four denies at a height that no other has', [standing(0, 0, { height: 1e9 }), standing(5, 5), standing(5, 5), standing(5, 5)], ['v-4']],
   ['somebody tells of', [undefined], []],
 ])('of pods that are to end, those vote that %s', (_, all, voters) => expect(votersAmong(['v-4', 'v-5', 'v-6'], all)).toEqual(voters));
 

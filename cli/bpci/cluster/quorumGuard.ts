@@ -1,6 +1,8 @@
 // What the validators' own status says against a step of a rollout, or against fewer pods. Pods do not show it: a member may have none, and those of a halted chain are ready.
+import { standingAnswer } from '../../../chain/client/answers.js';
 import type { NodeStatus } from '../../../chain/node/api/context.js';
-import { quorum } from '../../../receipts/quorum.js';
+import { faulty, quorum } from '../../../receipts/quorum.js';
+import { faultOf } from '../../../receipts/shape.js';
 import { askStatus } from '../validatorApi.js';
 import { endpointsOf } from './check.js';
 import type { ClusterSettings } from './settings.js';
@@ -14,8 +16,9 @@ const BRING_BACK = 'Bring back who is missing; if validators.replicas was lowere
 export const standingsIn = (settings: ClusterSettings): StandingOf => async (pod) => {
   const endpoint = endpointsOf(settings).find(({ name }) => name === pod);
   const status = endpoint && (await askStatus(endpoint.url).catch(() => undefined));
+  if (!status || faultOf(standingAnswer, status) !== undefined) return undefined;
   // Version 0.1.0 does not say its quorum.
-  return status && { ...status, quorum: status.quorum ?? quorum(status.validators.length, settings.finalityThreshold) };
+  return { ...status, quorum: status.quorum ?? quorum(status.validators.length, settings.finalityThreshold) };
 };
 
 /** Blocks; who is further behind is catching up, and does not vote. */
@@ -35,21 +38,27 @@ export function beforeReplacing(pod: string, standing: Standing | undefined): st
   return `a quorum without ${pod}: ${whoIsMissing(standing)}. ${BRING_BACK}. Or delete the pod yourself, and the chain halts until it is back`;
 }
 
-/** Of pods that are to end, those that are members, by the validator with the latest block. */
-export function votersAmong(ending: readonly string[], standings: readonly (Standing | undefined)[]): string[] {
-  const [latest] = standings.filter((standing) => standing !== undefined).toSorted((a, b) => b.height - a.height);
-  // One that has made a new key has the start of it behind its pod's name (home.ts).
-  return ending.filter((pod) => latest?.validators.some(({ address }) => address === pod || address.replace(/-[0-9a-f]{8}$/, '') === pod));
+/** Those with the latest blocks, an honest one among them: one that is behind may only be cut off, and `liars` can claim any height. */
+function foremost(standings: readonly (Standing | undefined)[]): { ahead: Standing[]; liars: number } {
+  const answers = standings.filter((standing) => standing !== undefined).toSorted((a, b) => b.height - a.height);
+  const liars = answers.length === 0 ? 0 : faulty(answers.length);
+  return { ahead: answers.filter(({ height }) => height >= answers[liars]!.height), liars };
 }
 
-/** What to wait for before a rollout is a success; undefined for nothing. Those with the latest block are believed: one that is behind may only be cut off. */
+/** Of pods that are to end, those that are members, by any of the validators with the latest blocks. */
+export function votersAmong(ending: readonly string[], standings: readonly (Standing | undefined)[]): string[] {
+  const members = foremost(standings).ahead.flatMap(({ validators }) => validators);
+  // One that has made a new key has the start of it behind its pod's name (home.ts).
+  return ending.filter((pod) => members.some(({ address }) => address === pod || address.replace(/-[0-9a-f]{8}$/, '') === pod));
+}
+
+/** What to wait for before a rollout is a success; undefined for nothing. */
 export function beforeEnding(standings: readonly (Standing | undefined)[]): string | undefined {
-  const answers = standings.filter((standing) => standing !== undefined);
-  if (answers.length === 0) return 'a validator to tell the Job its status';
-  const latest = Math.max(...answers.map(({ height }) => height));
+  const { ahead, liars } = foremost(standings);
+  if (ahead.length === 0) return 'a validator to tell the Job its status';
   // A chain that has yet to begin may wait long for other parties.
-  if (latest === 0) return undefined;
-  const halted = answers.find((standing) => standing.height === latest && (standing.halted !== null || spare(standing) < 0));
+  if (ahead.at(-1)!.height === 0) return undefined;
+  const halted = ahead.filter((standing) => standing.halted !== null || spare(standing) < 0)[liars];
   if (!halted) return undefined;
   return spare(halted) < 0 ? `the halted chain: ${whoIsMissing(halted)}. ${BRING_BACK}` : 'the halted chain, of which a quorum is connected (docs/operations/runbooks/chain-halted.md)';
 }

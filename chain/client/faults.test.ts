@@ -1,0 +1,21 @@
+import { expect, it } from 'vitest';
+import { failureOf, faultOf, type Fault } from './faults.js';
+import { mostCommon } from './mostCommon.js';
+
+it.each<[Fault['kind'][], string]>([
+  [['unverified', 'missing', 'missing', 'missing'], 'NotFound'],
+  [['gone', 'missing', 'missing', 'unreachable'], 'NotFound'],
+  [['unverified', 'gone', 'gone', 'gone'], 'Pruned'],
+  [['gone', 'gone', 'missing', 'missing'], 'Pruned'],
+  [['gone', 'missing', 'unreachable', 'unreachable'], 'Pruned'],
+  [['unverified', 'unverified', 'missing', 'missing'], 'Unverified'],
+  [['unverified', 'missing', 'unreachable', 'unreachable'], 'Unverified'],
+])('of four validators, %j make %s', (kinds, code) => {
+  expect(failureOf({ path: '/', timeoutMs: 1 }, kinds.map((kind) => ({ endpoint: 'e', kind, fault: kind })), { enough: 1, faulty: 1 }).code).toBe(code);
+});
+
+it('keeps little of what a validator makes an error say', () => expect(faultOf({ url: 'e' }, new Error('x'.repeat(1_000_000))).fault).toHaveLength(1_000));
+
+it('takes the words of most of those that give the code of most', () => {
+  expect(mostCommon(['A lie', 'B rare', 'A true', 'A true'], (said) => said[0]!, (said) => said)).toBe('A true');
+});

@@ -1,0 +1,65 @@
+// What came of asking a validator where no answer did, and the one error that such faults of several make.
+import { ChainError } from './chainError.js';
+import { GONE, reasonIn, TransportError, type Answer } from './transport.js';
+
+/** A truthful answer that does not help yet: the validator is behind. Thrown by `read` functions. */
+export class BehindError extends Error {
+  override readonly name = 'BehindError';
+}
+
+class MissingError extends Error {}
+
+type FaultKind = 'unreachable' | 'unverified' | 'behind' | 'missing' | 'gone';
+export interface Fault {
+  endpoint: string;
+  kind: FaultKind;
+  fault: string;
+}
+
+/** Characters: an error may quote what a validator sent. */
+const LONGEST_FAULT = 1_000;
+
+/** The body of a success; throws what `faultOf` tells apart. */
+export function bodyOf({ status, body }: Answer): unknown {
+  if (status === 404) throw new MissingError(reasonIn(body));
+  if (status !== 200) throw new TransportError(status === GONE ? 'Gone' : 'BadAnswer', `status ${status}: ${reasonIn(body)}`);
+  return body;
+}
+
+export function faultOf({ url }: { url: string }, error: unknown): Fault {
+  // A copy: a slice would keep the whole text in memory.
+  const fault = Buffer.from((error instanceof Error ? error.message : String(error)).slice(0, LONGEST_FAULT)).toString();
+  return { endpoint: url, kind: kindOf(error), fault };
+}
+
+function kindOf(error: unknown): FaultKind {
+  if (error instanceof BehindError) return 'behind';
+  if (error instanceof MissingError) return 'missing';
+  if (error instanceof TransportError && error.code === 'Gone') return 'gone';
+  return error instanceof TransportError ? 'unreachable' : 'unverified';
+}
+
+/** That there is none, or none any more, stands where more than f say so and at most f say anything else. */
+function kindsThatCount(faults: readonly Fault[], faulty: number): Set<FaultKind> {
+  const kinds = faults.map(({ kind }) => kind).filter((kind) => kind !== 'unreachable');
+  const prevails = (kind: FaultKind): boolean => {
+    const saySo = kinds.filter((other) => other === kind).length;
+    return saySo > faulty && kinds.length - saySo <= faulty;
+  };
+  const absent = (['gone', 'missing'] as const).find(prevails);
+  return new Set(absent ? [absent] : kinds);
+}
+
+/** `enough`: how many answers were needed; `faulty`: f. */
+export function failureOf({ path, timeoutMs }: { path: string; timeoutMs: number }, faults: readonly Fault[], { enough, faulty }: { enough: number; faulty: number }): ChainError {
+  const kinds = kindsThatCount(faults, faulty);
+  const said = faults.map(({ endpoint, fault }) => `${endpoint}: ${fault}`).join('; ');
+  const what = path.split('?')[0];
+  const who = enough === 1 ? 'no validator' : `fewer than ${enough} validators`;
+  const details = (of = faults) => ({ faults: of.map(({ endpoint, fault }) => ({ endpoint, fault })) });
+  if (kinds.has('unverified')) return new ChainError('Unverified', `${who} gave an answer to ${what} that verifies (${said})`, details());
+  if (kinds.has('behind')) return new ChainError('Timeout', `${who} ${enough === 1 ? 'was' : 'were'} far enough within ${timeoutMs} ms for ${what} (${said})`, details());
+  if (kinds.has('gone')) return new ChainError('Pruned', said, details());
+  if (kinds.has('missing')) return new ChainError('NotFound', said, details(faults.filter(({ kind }) => kind === 'missing')));
+  return new ChainError('Unreachable', `${who} answered ${what} (${said})`, details());
+}
