@@ -24,11 +24,15 @@ export class ConnectionGate {
 
   /** False: close the connection at once. True: call release when its handshake is over. */
   admit(address: string): boolean {
-    const here = this.#byAddress.get(address) ?? 0;
-    if (this.#all >= this.max || here >= this.maxPerAddress) return false;
-    this.#byAddress.set(address, here + 1);
+    if (this.#all >= this.max || this.isFullFor(address)) return false;
+    this.#byAddress.set(address, (this.#byAddress.get(address) ?? 0) + 1);
     this.#all += 1;
     return true;
+  }
+
+  /** Whatever room there is for others. */
+  isFullFor(address: string): boolean {
+    return (this.#byAddress.get(address) ?? 0) >= this.maxPerAddress;
   }
 
   release(address: string): void {

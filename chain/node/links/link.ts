@@ -69,6 +69,8 @@ export class Link {
   /** Encoded, of the other end; set with its index. */
   certificate: Uint8Array = new Uint8Array(0);
   lastHeardAt = Date.now();
+  /** Who dialled has sent the first message of the handshake. */
+  greeted = false;
   /** The same by a clock that nobody sets: an hour's jump would be an hour's silence, or let a dead peer live for one. */
   #heardAt = performance.now();
   readonly #reader = new RecordReader();
@@ -87,7 +89,6 @@ export class Link {
   #ready = false;
   #blocked = false;
   #closed = false;
-  #greeted = false;
 
   /** `expected`: the validator that was dialled; undefined for a connection from outside. */
   constructor(
@@ -168,7 +169,7 @@ export class Link {
   #received(chunk: Buffer): void {
     if (this.#closed) return;
     this.#reader.push(chunk);
-    if (!this.#greeted && this.expected === undefined && (this.#reader.announcedLength() ?? FIRST_MESSAGE_BYTES) !== FIRST_MESSAGE_BYTES) {
+    if (!this.greeted && this.expected === undefined && (this.#reader.announcedLength() ?? FIRST_MESSAGE_BYTES) !== FIRST_MESSAGE_BYTES) {
       return this.close(new LinkError('BadRecord', 'what arrived is no handshake'));
     }
     if (this.#pause === undefined) this.#work();
@@ -202,9 +203,9 @@ export class Link {
   }
 
   #shake(record: Buffer): void {
-    if (this.expected === undefined && !this.#greeted) {
+    if (this.expected === undefined && !this.greeted) {
       if (!this.handlers.mayBegin()) throw new LinkError('Busy', 'too many handshakes began in this second');
-      this.#greeted = true;
+      this.greeted = true;
       this.#noise.readMessage(record);
       this.socket.write(frameRecord(this.#noise.writeMessage(this.local.certificate)));
       return;

@@ -239,6 +239,19 @@ describe('PeerMesh', () => {
     await vi.waitFor(() => expect(node.mesh.states()).toMatchObject([{ connected: true }]), 5_000);
   });
 
+  it('ends those that say nothing before one whose handshake has begun, however long that takes', async () => {
+    const test = testSet(2);
+    const addresses = (await freePorts(2)).map((port) => ({ host: '127.0.0.1', port }));
+    const node = await start(optionsOf(test, 1, addresses, { handshake: 60_000 }));
+    const far = connect(portOf(node), '127.0.0.1');
+    far.write(frameRecord(createNoise({ initiator: true, staticKey: generateX25519().privateKey, prologue: linkPrologue(test.chainId) }).writeMessage(new Uint8Array(0))));
+    await new Promise((resolve) => far.once('data', resolve));
+    const silent = Array.from({ length: 100 }, () => connect(portOf(node), '127.0.0.1').on('error', () => undefined));
+    onTestFinished(() => [far, ...silent].forEach((socket) => socket.destroy()));
+    await vi.waitFor(() => expect(silent.filter(({ closed: isClosed }) => isClosed)).toHaveLength(69), 5_000);
+    expect(far.closed).toBe(false);
+  });
+
   it('changes keys again and again without losing a message', async () => {
     const { nodes } = await network(2, { pingEvery: 5, pongWithin: 60_000, rekeyEvery: 8 });
     const expected: string[] = [];

@@ -174,10 +174,12 @@ export class PeerMesh {
     this.#run(socket, undefined, address, () => this.#gate.release(address));
   }
 
-  /** Ends the oldest handshake from there, or of all where there is none: one that is meant is over in a moment, and whoever connects and is silent keeps nobody out. */
+  /** Ends the oldest handshake from there, or of all where there is none. One that has said nothing goes first: so connections alone keep nobody out, however far away that is. */
   #makeRoom(address: string): void {
-    const others = [...this.#handshaking].filter(([, from]) => from !== undefined);
-    const [oldest] = others.find(([, from]) => from === address) ?? others[0]!;
+    const all = [...this.#handshaking].filter(([, from]) => from !== undefined);
+    const fromThere = all.filter(([, from]) => from === address);
+    const others = this.#gate.isFullFor(address) ? fromThere : [...fromThere, ...all];
+    const [oldest] = others.find(([link]) => !link.greeted) ?? others[0]!;
     oldest.close(new LinkError('Busy', 'others came while its handshake was not over'));
   }
 

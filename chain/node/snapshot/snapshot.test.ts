@@ -163,9 +163,9 @@ describe('a snapshot', () => {
     await chain.store.close();
   });
 
-  it('keeps no blocks back once others say that they are near', async () => {
+  it('keeps no blocks back while others say that they are near', async () => {
     const { catchUp, told } = catchingUp([silent], () => 0);
-    expect([catchUp.learned(1e9), catchUp.learned(1), catchUp.running]).toEqual([true, false, false]);
+    expect([catchUp.learned(1e9), catchUp.learned(1), catchUp.running, catchUp.learned(1e9)]).toEqual([true, false, false, true]);
     await vi.waitFor(() => expect(told).toHaveLength(1));
   });
 

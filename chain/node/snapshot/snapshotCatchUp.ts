@@ -39,6 +39,8 @@ export interface CatchUpHooks {
 export class SnapshotCatchUp {
   #running = false;
   #aloneUntil = 0;
+  /** By what peers said last: the first to link may have lied, and never answer. */
+  #isNear = false;
   #notBefore = 0;
   /** Since peers were asked last. The first link tells the height, so at a start only one may have been there to ask. */
   #hasNewLink = false;
@@ -61,16 +63,14 @@ export class SnapshotCatchUp {
 
   /** No blocks are to be fetched meanwhile. */
   get running(): boolean {
-    return this.#running && performance.now() < this.#aloneUntil;
+    return this.#running && !this.#isNear && performance.now() < this.#aloneUntil;
   }
 
   /** A peer says that it has this block. True while a snapshot is being fetched instead. */
   learned(height: number): boolean {
     const { above } = this.options;
-    const isNear = height - this.hooks.height() <= above;
-    // The first to link may have lied, and never answer.
-    if (isNear) this.#aloneUntil = 0;
-    if (this.#running || this.#stopped.signal.aborted || above === 0 || isNear) return this.running;
+    this.#isNear = height - this.hooks.height() <= above;
+    if (this.#running || this.#stopped.signal.aborted || above === 0 || this.#isNear) return this.running;
     if (this.hooks.keepsHistory() && !this.#isStuck()) return false;
     if (performance.now() >= this.#notBefore) this.#aloneUntil = performance.now() + ALONE_MS;
     else if (!this.#hasNewLink) return false;

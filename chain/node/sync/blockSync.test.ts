@@ -9,6 +9,7 @@ const blockAt = (height: number, good = true) => ({ header: { height, good } }) 
 function start(connected = [1, 2, 3], fault = new Error('the state root differs'), faulty = 1) {
   let height = 0;
   const asked: string[] = [];
+  const limits: number[] = [];
   const refused: string[] = [];
   const states: boolean[] = [];
   const arrived = vi.fn((_peer: number) => 0);
@@ -16,7 +17,7 @@ function start(connected = [1, 2, 3], fault = new Error('the state root differs'
     arrived,
     height: () => height,
     faulty: () => faulty,
-    request: (peer, from) => connected.includes(peer) && (asked.push(`${peer}:${from}`), true),
+    request: (peer, from, limit) => connected.includes(peer) && (asked.push(`${peer}:${from}`), limits.push(limit), true),
     apply: async ({ header }) => {
       if (!(header as unknown as { good: boolean }).good) throw fault;
       height = header.height;
@@ -25,7 +26,7 @@ function start(connected = [1, 2, 3], fault = new Error('the state root differs'
     changed: (syncing) => states.push(syncing),
     refused: (peer, reason) => refused.push(`${peer} ${reason}`),
   });
-  return { sync, arrived, asked, refused, states, connected, setHeight: (to: number) => (height = to), height: () => height };
+  return { sync, arrived, asked, limits, refused, states, connected, setHeight: (to: number) => (height = to), height: () => height };
 }
 
 beforeEach(() => void vi.useFakeTimers());
@@ -41,6 +42,17 @@ describe('BlockSync', () => {
     expect(asked).toEqual(['1:1', '2:4']);
     await sync.received(2, [blockAt(4), blockAt(5)]);
     expect([height(), sync.syncing, states]).toEqual([5, false, [true, false]]);
+  });
+
+  it('asks for fewer blocks while links are lost before their answer, and for more again', async () => {
+    const { sync, limits } = start([1]);
+    for (let lost = 0; lost < 4; lost++) {
+      sync.learned(1, 300);
+      sync.disconnected(1);
+    }
+    sync.learned(1, 300);
+    for (const height of [1, 2, 3]) await sync.received(1, [blockAt(height)]);
+    expect(limits).toEqual([64, 16, 4, 1, 1, 2, 4, 8]);
   });
 
   it('asks nobody else while a large answer arrives, and who sent that last from then on', async () => {

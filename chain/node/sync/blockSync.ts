@@ -54,6 +54,8 @@ export class BlockSync {
   #waiting: NodeJS.Timeout | undefined;
   /** Three times what the last answer took; twice as long after each that did not come. */
   #patienceMs = ANSWER_MS.least;
+  /** Blocks that are asked for. A link that is lost takes the whole answer with it: then fewer, until answers come. */
+  #limit = BLOCKS_PER_REQUEST;
   #syncing = false;
   #stopped = false;
 
@@ -120,7 +122,9 @@ export class BlockSync {
   disconnected(peer: number): void {
     const known = this.#peers.get(peer);
     if (known) known.owes = false;
-    if (this.#asked?.peer === peer) this.#giveUp('the link was lost', performance.now() - this.#asked.at > LATE_MS);
+    if (this.#asked?.peer !== peer) return;
+    this.#limit = Math.ceil(this.#limit / 4);
+    this.#giveUp('the link was lost', performance.now() - this.#asked.at > LATE_MS);
   }
 
   /** Rejects with NodeError when this validator cannot go on, whoever sent the blocks. */
@@ -135,6 +139,7 @@ export class BlockSync {
     if (performance.now() - at > this.#patienceMs) this.#peers.get(peer)!.lateUntil = performance.now() + EXCLUDED_MS;
     Object.assign(this.#peers.get(peer)!, { owes: false, excludedUntil: 0 });
     this.#patienceMs = Math.min(ANSWER_MS.most, Math.max(ANSWER_MS.least, 3 * (performance.now() - at)));
+    this.#limit = Math.min(BLOCKS_PER_REQUEST, 2 * this.#limit);
     if (blocks.length === 0) return this.#hasNone(peer);
     if (first > from) return this.#exclude(peer, `it sent block ${first} when it was asked for block ${from}`);
     await this.#apply(peer, blocks);
@@ -205,7 +210,7 @@ export class BlockSync {
 
   #ask(peer: number): void {
     const from = this.hooks.height() + 1;
-    if (!this.hooks.request(peer, from, BLOCKS_PER_REQUEST)) {
+    if (!this.hooks.request(peer, from, this.#limit)) {
       this.#peers.delete(peer);
       return this.#consider(true);
     }
