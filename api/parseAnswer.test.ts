@@ -17,6 +17,11 @@ it('is read with some long member names, and with any number of long values, but
   expect(() => parseAnswer(many(300, `{${long} :0}`))).toThrow('too many member names of more than 16383 characters');
 });
 
+it('counts a name as it is read, however it is written', () => {
+  expect(parseAnswer(many(300, `{"${'\\u003c'.repeat(2_750)}":0}`))).toHaveLength(300);
+  expect(() => parseMessage(`{"${'\\u003c\\n'.repeat(8_192)}":0}`, 10)).toThrow('a member name');
+});
+
 it('a message has no long member name at all', () => {
   const named = (length: number) => JSON.stringify({ ['x'.repeat(length)]: 0 });
   expect(parseMessage(JSON.stringify([named(20_000), JSON.parse(named(16_383))]), 10)).toHaveLength(2);

@@ -7,7 +7,7 @@ const LONG_NAME = 16_383;
 /** What those cost that 4 MiB can hold. */
 const MOST_COMPARED = 2 ** 30;
 
-const [QUOTE, COMMA, COLON, BRACKET, BACKSLASH, BRACE] = [...'",:[\\{'].map((character) => character.charCodeAt(0));
+const [QUOTE, COMMA, COLON, BRACKET, BACKSLASH, BRACE, U] = [...'",:[\\{u'].map((character) => character.charCodeAt(0));
 
 export class TooManyValues extends SyntaxError {}
 
@@ -29,16 +29,20 @@ export const hasLongName = (text: string): boolean => text.length > LONG_NAME &&
 
 /** Of its long names: their number times their characters. Throws TooManyValues beyond `most`. */
 function costOf(text: string, most: number): number {
-  let [values, longNames, characters, lastText] = [0, 0, 0, 0];
+  let [values, longNames, characters, textAt, lastText] = [0, 0, 0, 0, 0];
   for (let at = 0; at < text.length && values <= most; at++) {
     const character = text.charCodeAt(at);
     if (character === QUOTE) {
-      lastText = lengthOfText(text, at + 1);
+      textAt = at + 1;
+      lastText = lengthOfText(text, textAt);
       at += lastText + 1;
     } else if (character === COMMA || character === COLON || character === BRACKET || character === BRACE) values += 1;
     if (character !== COLON || lastText <= LONG_NAME) continue;
+    const length = lengthAsRead(text, textAt, textAt + lastText);
+    lastText = 0;
+    if (length <= LONG_NAME) continue;
     longNames += 1;
-    characters += lastText;
+    characters += length;
   }
   if (values > most) throw new TooManyValues(`it holds more than ${most} values`);
   return longNames * characters;
@@ -49,4 +53,11 @@ function lengthOfText(text: string, from: number): number {
   let at = from;
   while (at < text.length && text.charCodeAt(at) !== QUOTE) at += text.charCodeAt(at) === BACKSLASH ? 2 : 1;
   return at - from;
+}
+
+/** The API server writes < as \u003c: by their written length, the names in a pod that was let in could keep every change of it from being read. */
+function lengthAsRead(text: string, from: number, to: number): number {
+  let length = 0;
+  for (let at = from; at < to; length++) at += text.charCodeAt(at) !== BACKSLASH ? 1 : text.charCodeAt(at + 1) === U ? 6 : 2;
+  return length;
 }

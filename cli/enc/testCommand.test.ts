@@ -236,7 +236,7 @@ spec:
     ['no object', [file('text.yaml', 'just text'), '--policies', sovereignty], /no Kubernetes object/],
     ['a label that is no text', [file('label.yaml', pod().replace('Restricted', 'true')), '--policies', sovereignty], /labels and annotations are maps from text to text/],
     ['a label of its pods that is no text', [file('version.yaml', template('Deployment', '{ template: { metadata: { labels: { version: 1.0 } }, spec: {} } }')), '--policies', sovereignty], /Deployment w: its pods: labels and annotations/],
-    ['containers that are no list', [file('flat.yaml', pod().replace(/containers: .*/, 'containers: { name: app }')), '--policies', sovereignty], /flat\.yaml: Pod web: containers of its pod is no list/],
+    ['containers that are no list', [file('flat.yaml', pod().replace(/containers: .*/, 'containers: { name: app }')), '--policies', sovereignty], /flat\.yaml: Pod web: in its pod, spec\.containers is .*, where a pod has a list/],
     ['a kustomization', [file('kustomization.yaml', 'kind: Kustomization\nresources: [a.yaml]'), '--policies', sovereignty], /kubectl kustomize FOLDER \| kubectl enc test -/],
     ['no name', [file('name.yaml', 'kind: Pod\nmetadata: {}'), '--policies', sovereignty], /has no metadata\.name/],
     ['a policy that does not compile', [inside, '--policies', file('bad.yaml', 'apiVersion: enc.metanode.io/v1alpha1\nkind: BisoPolicy\nmetadata: { name: bad }\nspec: { enforcement: runtime, violationAction: audit, rules: [{ name: r, requirement: { expression: "true && pod.nope" }, clause: { text: c } }] }')], /bad\.yaml: BisoPolicy bad: spec\.rules\[0\]\.requirement\.expression: .* at character 13/],
@@ -244,7 +244,7 @@ spec:
     ['policies without one', [inside, '--policies', file('empty.yaml', template('Deployment', `{ template: ${podTemplate} }`))], /--policies .*empty\.yaml: no policy is in there/],
     ['a policy of another version', [inside, '--policies', sovereignty, file('v9.yaml', 'apiVersion: enc.metanode.io/v9\nkind: BisoPolicy\nmetadata: { name: p }')], /v9\.yaml: BisoPolicy p of enc\.metanode\.io\/v9: there is none/],
     ['a policy whose kind is misspelt', [inside, '--policies', sovereignty, file('typo.yaml', 'apiVersion: enc.metanode.io/v1alpha1\nkind: BISOPolicy\nmetadata: { name: p }')], /v1alpha1 has .*BisoPolicy/],
-    ['capabilities that are no list', [file('drop.yaml', pod().replace("image: 'a:1'", "image: 'a:1', securityContext: { capabilities: { drop: ALL } }")), '--policies', sovereignty], /drop\.yaml: Pod web: a field of its pod is no list/],
+    ['capabilities that are no list', [file('drop.yaml', pod().replace("image: 'a:1'", "image: 'a:1', securityContext: { capabilities: { drop: ALL } }")), '--policies', sovereignty], /drop\.yaml: Pod web: in its pod, spec\.containers\[0\]\.securityContext\.capabilities\.drop is "ALL", where a pod has a list/],
     ['a format that is none', [inside, '-o', 'xml'], /Expected table, json, junit/],
     ['an exception signed by nobody\'s key', [inside, '--policies', file('pex.yaml', `apiVersion: enc.metanode.io/v1alpha1\nkind: PolicyException\nmetadata: { name: p }\nspec: { targets: [{ kind: TrafficRule, name: t }], scope: { namespaces: [a] }, reason: long enough, expiresAt: '2030-01-01T00:00:00Z', approvals: [{ publicKey: ${'a'.repeat(64)}, signature: ${'b'.repeat(128)} }] }`)], /spec\.approvals\[0\]\.signature/],
   ])('refuses %s with exit code 2', async (_name, flags, says) => {

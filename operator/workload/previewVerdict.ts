@@ -2,11 +2,9 @@
 import type { Workload } from '../../api/index.js';
 import { enforcingCluster } from '../../policy/enforcingCluster.js';
 import { evaluate } from '../../policy/evaluate.js';
-import { asCreated } from '../../policy/pod/asCreated.js';
 import { dataFactsFrom } from '../../policy/pod/dataFacts.js';
-import { withLimitRanges, type LimitRangeLike } from '../../policy/pod/limitRanges.js';
-import { creationGuards } from '../../policy/pod/podGuards.js';
-import { readPod } from '../../policy/pod/readPod.js';
+import type { LimitRangeLike } from '../../policy/pod/limitRanges.js';
+import { readTemplate } from '../../policy/pod/readTemplate.js';
 import type { PolicySet, Verdict } from '../../policy/types.js';
 import { podTemplate } from './podTemplate.js';
 
@@ -17,9 +15,9 @@ export function previewVerdict(set: PolicySet, workload: Workload, namespaceLabe
   const cluster = enforcingCluster(set, facts);
   if (cluster === null) return null;
   const { metadata, spec } = podTemplate(workload);
-  const pod = asCreated({ metadata: { ...metadata, namespace, name }, spec: withLimitRanges(spec, ranges) });
+  const pod = { metadata: { ...metadata, namespace, name }, spec };
   const { data, guards } = dataFactsFrom(pod);
-  const read = readPod(pod);
+  const read = readTemplate(pod, ranges);
   return evaluate(set, {
     operation: 'CREATE',
     time: now,
@@ -31,6 +29,6 @@ export function previewVerdict(set: PolicySet, workload: Workload, namespaceLabe
     workload: { name, uid },
     data,
     pod: read.pod,
-    guards: [...creationGuards(pod), ...guards, ...read.guards],
+    guards: [...read.guards, ...guards],
   });
 }

@@ -5,10 +5,12 @@ import type { PodFacts, Violation } from '../types.js';
 import { guard } from '../violation.js';
 import { costlyConstraints } from './constraintCost.js';
 import { containersOf, podFactsFrom } from './podFacts.js';
+import { creationGuards } from './podGuards.js';
 import type { PodLike } from './podLike.js';
 import { QuantityError } from './quantity.js';
 
 const MOST_CONTAINERS = BOUNDS['pod']!.fields!['containers']!.length;
+const MOST_SELECTED = BOUNDS['pod']!.fields!['nodeSelector']!.length;
 const MOST_TOLERATIONS = 128;
 /** Characters. Every container inherits it. */
 const LONGEST_SECURITY = 32 * 1024;
@@ -21,6 +23,8 @@ function excess({ spec = {} }: PodLike): Violation | undefined {
   if (containers > MOST_CONTAINERS) return guard('TooManyContainers', `it has ${containers} containers; at most ${MOST_CONTAINERS} are judged`, 'divide the pod');
   const tolerations = spec.tolerations?.length ?? 0;
   if (tolerations > MOST_TOLERATIONS) return guard('TooLarge', `spec.tolerations has ${tolerations} entries; at most ${MOST_TOLERATIONS} are recorded`, 'name fewer');
+  const selected = Object.keys(spec.nodeSelector ?? {}).length;
+  if (selected > MOST_SELECTED) return guard('TooLarge', `spec.nodeSelector has ${selected} entries; at most ${MOST_SELECTED} are recorded`, 'name fewer');
   const security = JSON.stringify(spec.securityContext ?? {}).length;
   if (security > LONGEST_SECURITY) return guard('TooLarge', `spec.securityContext has ${security} characters; at most ${LONGEST_SECURITY} are read`, 'shorten it');
   const costly = costlyConstraints(spec);
@@ -48,9 +52,25 @@ function tooMuchToKeep({ labels, constraints }: PodFacts): string | undefined {
   return length > MOST_KEPT ? `its labels and required anti-affinity have ${length} characters; at most ${MOST_KEPT} are kept` : undefined;
 }
 
-export function readPod(pod: PodLike): { pod: PodFacts | null; guards: Violation[] } {
+export interface ReadPod {
+  pod: PodFacts | null;
+  guards: Violation[];
+}
+
+export function readPod(pod: PodLike): ReadPod {
+  const tooMuch = excess(pod);
+  return tooMuch ? { pod: null, guards: [tooMuch] } : factsOf(pod);
+}
+
+/** With what refuses it when it is made. */
+export function readNewPod(pod: PodLike): ReadPod {
   const tooMuch = excess(pod);
   if (tooMuch) return { pod: null, guards: [tooMuch] };
+  const read = factsOf(pod);
+  return { pod: read.pod, guards: [...creationGuards(pod), ...read.guards] };
+}
+
+function factsOf(pod: PodLike): ReadPod {
   try {
     const facts = podFactsFrom(pod);
     const large = beyond(facts, BOUNDS['pod'], 'pod') ?? tooMuchToKeep(facts);

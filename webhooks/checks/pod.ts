@@ -1,9 +1,9 @@
 // Pods of enforced namespaces: what they are, whose they are and what their data is, for the verdict; and the identity they are given before.
 import { isDeepStrictEqual } from 'node:util';
 import { ANNOTATIONS, DEFAULT_SCHEDULER, LABELS, SCHEDULER_NAME } from '../../api/labels.js';
-import { creationGuards, ephemeralContainerGuard, updateGuards } from '../../policy/pod/podGuards.js';
+import { ephemeralContainerGuard, updateGuards } from '../../policy/pod/podGuards.js';
 import type { PodLike } from '../../policy/pod/podLike.js';
-import { readPod } from '../../policy/pod/readPod.js';
+import { readNewPod } from '../../policy/pod/readPod.js';
 import { protocolOf, type AdmissionFacts, type PodFacts, type Violation } from '../../policy/types.js';
 import { guard } from '../../policy/violation.js';
 import type { AdmissionRequest } from '../admission/review.js';
@@ -28,8 +28,9 @@ async function createdPod(request: AdmissionRequest, context: CheckContext): Pro
   const enforcement = await enforcementOf(request.namespace, context);
   if (!enforcement) return podOutside(request, context, operatorsMarks(request, context));
   const pod = podOf(request);
-  const [identity, read] = [await identityOf(request, pod, context), readPod(pod)];
-  const guards = [...creationGuards(pod), ...sizeGuards(request, context), ...operatorsMarks(request, context), ...foreignCluster(pod, enforcement.cluster), ...identity.guards, ...read.guards];
+  const tooLarge = sizeGuards(request, context);
+  const [identity, read] = [await identityOf(request, pod, context), tooLarge.length > 0 ? { pod: null, guards: tooLarge } : readNewPod(pod)];
+  const guards = [...read.guards, ...operatorsMarks(request, context), ...foreignCluster(pod, enforcement.cluster), ...identity.guards];
   const question = recordable({ data: identity.data, pod: withGates(read.pod, pod, context), guards });
   return factsOf(request, context, { ...enforcement, object: podObjectOf(request), workload: identity.workload, ...question });
 }

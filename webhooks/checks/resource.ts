@@ -19,11 +19,8 @@ import { emptyNodeSelectors } from '../../policy/emptyNodeSelectors.js';
 import { idleRules } from '../../policy/idleRules.js';
 import { whyNotTaken } from '../../policy/missingApprovals.js';
 import { unknownParameters, validateApplied } from '../../policy/obligationParameters.js';
-import { asCreated } from '../../policy/pod/asCreated.js';
-import { withLimitRanges, type LimitRangeLike } from '../../policy/pod/limitRanges.js';
-import { creationGuards } from '../../policy/pod/podGuards.js';
 import type { PodLike } from '../../policy/pod/podLike.js';
-import { readPod } from '../../policy/pod/readPod.js';
+import { readTemplate } from '../../policy/pod/readTemplate.js';
 import type { AdmissionFacts, PolicySet, Violation } from '../../policy/types.js';
 import { validateBisoPolicy, validateTrafficRule } from '../../policy/validatePolicy.js';
 import { contradictingPolicies, invertedLimits, openedByConditions, overlappingRules, permittingRules, refusingPolicies, shadowingRules } from '../../policy/overlaps.js';
@@ -99,19 +96,6 @@ function pinnedPolicyGuards(request: AdmissionRequest, context: CheckContext): V
       'have the parties agree on a successor agreement first',
     ),
   );
-}
-
-/** The schema leaves a template's form open; whoever wrote a map where a list belongs learns it here. */
-function readTemplate(template: PodLike, ranges: readonly LimitRangeLike[]): Pick<AdmissionFacts, 'pod' | 'guards'> {
-  try {
-    const pod = asCreated({ ...template, spec: withLimitRanges(template.spec ?? {}, ranges) });
-    const guards = creationGuards(pod);
-    const read = readPod(pod);
-    return { pod: read.pod, guards: [...guards, ...read.guards] };
-  } catch (error) {
-    if (!(error instanceof TypeError)) throw error;
-    return { pod: null, guards: [guard('InvalidField', 'spec.template.spec is no PodSpec: a member has another form, as a map where a list belongs', 'compare it with kubectl explain pod.spec --recursive')] };
-  }
 }
 
 /** A Workload's template as the pod it will become, so that a refusal is known when the Workload is applied. */

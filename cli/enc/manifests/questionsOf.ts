@@ -7,9 +7,9 @@ import { asCreated } from '../../../policy/pod/asCreated.js';
 import { dataFactsFrom } from '../../../policy/pod/dataFacts.js';
 import { hostAccessGuards } from '../../../policy/pod/hostAccess.js';
 import { withLimitRanges } from '../../../policy/pod/limitRanges.js';
-import { creationGuards } from '../../../policy/pod/podGuards.js';
+import { FORM_CURE, formFault } from '../../../policy/pod/podForm.js';
 import type { PodLike } from '../../../policy/pod/podLike.js';
-import { readPod } from '../../../policy/pod/readPod.js';
+import { readNewPod } from '../../../policy/pod/readPod.js';
 import type { AdmissionFacts, NodeFacts, PolicySet, Violation } from '../../../policy/types.js';
 import { notEnforced, workloadGuards } from '../../../policy/workloadGuards.js';
 import { podTemplate } from '../../../operator/workload/podTemplate.js';
@@ -64,15 +64,12 @@ function podOf(manifest: Manifest): PodLike | undefined {
   return template;
 }
 
-const LISTS = ['containers', 'initContainers', 'ephemeralContainers', 'volumes', 'tolerations'] as const;
-
 /** As far as evaluation relies on it; the API server checks the rest. Throws CliError naming the field. */
 function mustBePod({ file, kind, metadata }: Manifest, { metadata: own = {}, spec = {} }: PodLike): void {
   const of = `${file}: ${kind} ${metadata.name}`;
   mustHaveTextLabels(`${of}: its pods`, own);
-  const members = spec as Readonly<Record<string, unknown>>;
-  const wrong = LISTS.find((name) => members[name] !== undefined && !(Array.isArray(members[name]) && members[name].every((item) => typeof item === 'object' && item !== null)));
-  if (wrong !== undefined) throw new CliError(`${of}: ${wrong} of its pod is no list of objects; write each as "- name: …"`);
+  const fault = formFault(spec, 'spec');
+  if (fault !== undefined) throw new CliError(`${of}: in its pod, ${fault}; ${FORM_CURE}`);
 }
 
 /** As the API server and the mutating webhook would leave it. */
@@ -157,11 +154,11 @@ function questionOf(manifest: Manifest, given: PodLike, { set, namespace: fallba
   const { spec = {} } = given;
   const priority = priorityOf(spec, defaults);
   const pod = admitted(manifest, { metadata: { ...given.metadata, namespace }, spec: { priority: priority ?? 0, ...withLimitRanges(spec, limitRangesIn(namespace, defaults)) } }, cluster);
-  const read = readPod(pod);
+  const read = readNewPod(pod);
   const { data, guards } = dataFactsFrom(pod);
   const enforcing = set.clusters.length > 0 && known ? cluster : undefined;
   const marks = [...operatorsMarks({ user: 'you', object: given, oldObject: null }, { operatorUser: 'the operator' }), ...(enforcing ? foreignCluster(given, enforcing) : [])];
-  const facts = { ...asked, ...recordable({ data, pod: read.pod, guards: [...guardsOf(manifest, set, now, enforcing), ...creationGuards(pod), ...marks, ...guards, ...read.guards] }) };
+  const facts = { ...asked, ...recordable({ data, pod: read.pod, guards: [...guardsOf(manifest, set, now, enforcing), ...read.guards, ...marks, ...guards] }) };
   return { file, object, facts, warnings: [...(priority === undefined ? unknownPriority(set, given) : []), ...(known ? [] : unknownNamespace(set, namespace)), ...unknownUser(set, manifest)] };
 }
 
