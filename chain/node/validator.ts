@@ -251,6 +251,7 @@ export class Validator {
       malformed: (from, reason) => this.hooks.logger.warn('a malformed message was ignored', { code: 'Malformed', peer: this.#roster.nameOf(from), reason }),
     });
     this.#sync = new BlockSync({
+      isPaused: () => this.#snapshots.fetching,
       height: () => this.#chain.height,
       faulty: () => faulty(this.#set.validators.length),
       request: (to, from, limit) => !this.#snapshots.fetching && this.#mesh.send(to, 'bulk', encodePeerMessage('getBlocks', { from, limit })),
@@ -402,8 +403,7 @@ export class Validator {
   #learned(from: number, height: number): void {
     this.#sync.said(from, height);
     // While a snapshot is fetched no blocks are, so it takes more than the word of f.
-    const believed = this.#sync.heightSaidBy(faulty(this.#set.validators.length) + 1);
-    if (!this.#snapshots.behind(believed)) this.#sync.learned(from, height);
+    if (!this.#snapshots.behind(this.#sync.heightSaidBy(faulty(this.#set.validators.length) + 1))) this.#sync.learned(from, height);
   }
 
   /** Once a second, where no block came lately: tell the others the height, and look whether the chain stands still. Else votes and cosignatures tell it. */

@@ -13,8 +13,10 @@ function start(connected = [1, 2, 3], fault = new Error('the state root differs'
   const refused: string[] = [];
   const states: boolean[] = [];
   const arrived = vi.fn((_peer: number) => 0);
+  const isPaused = vi.fn(() => false);
   const sync = new BlockSync({
     arrived,
+    isPaused,
     height: () => height,
     faulty: () => faulty,
     request: (peer, from, limit) => connected.includes(peer) && (asked.push(`${peer}:${from}`), limits.push(limit), true),
@@ -26,7 +28,7 @@ function start(connected = [1, 2, 3], fault = new Error('the state root differs'
     changed: (syncing) => states.push(syncing),
     refused: (peer, reason) => refused.push(`${peer} ${reason}`),
   });
-  return { sync, arrived, asked, limits, refused, states, connected, setHeight: (to: number) => (height = to), height: () => height };
+  return { sync, arrived, isPaused, asked, limits, refused, states, connected, setHeight: (to: number) => (height = to), height: () => height };
 }
 
 beforeEach(() => void vi.useFakeTimers());
@@ -42,6 +44,17 @@ describe('BlockSync', () => {
     expect(asked).toEqual(['1:1', '2:4']);
     await sync.received(2, [blockAt(4), blockAt(5)]);
     expect([height(), sync.syncing, states]).toEqual([5, false, [true, false]]);
+  });
+
+  it('asks for no more while a snapshot is fetched', async () => {
+    const { sync, isPaused, asked } = start([1]);
+    sync.learned(1, 300);
+    isPaused.mockReturnValue(true);
+    await sync.received(1, [blockAt(1)]);
+    expect(asked).toEqual(['1:1']);
+    isPaused.mockReturnValue(false);
+    sync.learned(1, 300);
+    expect(asked).toEqual(['1:1', '1:2']);
   });
 
   it('asks for fewer blocks while links are lost before their answer, and for more again', async () => {

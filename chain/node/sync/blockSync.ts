@@ -19,6 +19,8 @@ export interface SyncHooks {
   height(): number;
   /** f: how many peers may lie. */
   faulty(): number;
+  /** A snapshot has the line: nothing more is asked for until a peer is heard of after that. */
+  isPaused(): boolean;
   /** Asks the peer for blocks; false when there is no link. */
   request(peer: number, from: number, limit: number): boolean;
   /** Bytes that have come of the message that the peer is sending. */
@@ -197,7 +199,7 @@ export class BlockSync {
   }
 
   #consider(urgent: boolean): void {
-    if (this.#stopped || this.#asked || this.#applying) return;
+    if (this.#stopped || this.#asked || this.#applying || this.hooks.isPaused()) return;
     const best = this.#best();
     if (!best) return this.#set(false);
     if (urgent || this.#syncing || best.height > this.hooks.height() + 1) return this.#ask(best.peer);
