@@ -129,7 +129,7 @@ function failure(error: unknown): Answered {
       error.code === 'NotStarted'
         ? 'this webhook has just started and has not read the policies in force yet; try again in a moment'
         : `the validators could not be asked: ${error.message}; try again when they answer`;
-    return { answer: refusing(503, `refused, because ${why}`), decision: 'failed', code: refusal?.code ?? error.code, detail: error.message };
+    return { answer: refusing(503, `refused, because ${why}`), decision: 'failed', code: (error.code === 'Refused' && refusal?.code) || error.code, detail: error.message };
   }
   if (error instanceof NameNotKept) return { answer: refusing(503, `refused, because ${error.message}`), decision: 'failed', code: 'NameNotKept', detail: String(error.cause) };
   if (error instanceof KubeError && !['BadRequest', 'NotFound'].includes(error.code)) {

@@ -13,7 +13,7 @@ export const MAX_BLOCK_ENTRIES = 100_000;
 const MAX_TEXT = 64 * 1024 * 1024;
 const anyText = text(0, MAX_TEXT);
 /** Members a newer validator may add are not read. */
-const open =
+export const open =
   <T>(shape: Shape<T>, members: readonly string[]): Shape<T> =>
   (value, path) => {
     if (typeof value !== 'object' || value === null || Array.isArray(value)) throw new ShapeError(path, 'an object', value);
@@ -77,12 +77,6 @@ export const STEPS_PATH = '/v1/validators/steps';
 export const stepsAnswer: Shape<{ steps: SetStep[] }> = open(object({ steps: array(setStepShape, 0, MAX_SET_STEPS) }), ['steps']);
 
 export const statusAnswer: Shape<{ height: number; syncing?: boolean }> = open(object({ height: integer() }, { syncing: literal(true, false) }), ['height', 'syncing']);
-
-const LAST_DATE = 8.64e15;
-const peerStatus = open(object({ address: text(1, 512), connected: literal(true, false), lastHeight: nullable(integer()) }), ['address', 'connected', 'lastHeight']);
-const halt = open(object({ since: integer(0, LAST_DATE), missing: array(json, 0, 1_000) }), ['since', 'missing']);
-/** Of a status, what is read of the other validators and of a halt. */
-export const standingAnswer: Shape<unknown> = open(object({ height: integer(), validators: array(peerStatus, 0, 1_000), halted: nullable(halt) }), ['height', 'validators', 'halted']);
 
 export interface SubmissionAnswer {
   acknowledgements: Acknowledgement[];

@@ -81,6 +81,8 @@ export class Validators {
       endpoint.answered(performance.now() - began);
       return value;
     } catch (error) {
+      // Or who says slowly that it has nothing would stay the first.
+      if (['missing', 'behind'].includes(faultOf(endpoint, error).kind)) endpoint.answered(performance.now() - began);
       this.note(endpoint, path, error, signal);
       throw error;
     }
@@ -104,12 +106,18 @@ export class Validators {
     try {
       return read();
     } catch (error) {
-      if (!(error instanceof UnknownSetError)) throw error;
-      // What it cannot prove by steps is not believed, whatever kept it from it.
-      await this.learnSets(endpoint, signal).catch((cause: unknown) => {
-        throw signal?.aborted || cause instanceof BehindError ? cause : error;
-      });
-      return read();
+      const began = performance.now();
+      if (!(error instanceof UnknownSetError) || began < endpoint.noStepsUntil) throw error;
+      try {
+        // What it cannot prove by steps is not believed, whatever kept it from it.
+        await this.learnSets(endpoint, signal).catch((cause: unknown) => {
+          throw signal?.aborted || cause instanceof BehindError ? cause : error;
+        });
+        return read();
+      } catch (cause) {
+        if (cause instanceof UnknownSetError) endpoint.showedNoSteps(began, performance.now());
+        throw cause;
+      }
     }
   }
 
@@ -207,6 +215,6 @@ export class Validators {
   }
 
   failure(question: { path: string; timeoutMs: number }, faults: Fault[], enough = 1): ChainError {
-    return failureOf(question, faults, { enough, faulty: this.faulty });
+    return failureOf(question, faults, { enough, faulty: this.faulty, believed: this.enough });
   }
 }

@@ -5,6 +5,7 @@ import type { FieldError } from '../../api/fieldError.js';
 import type { CaseEvidence, DisputeSpec, SignedAppeal, SignedFiling } from '../../api/index.js';
 import type { CourtPayloads, Evidence, PanelMember } from '../courtTypes.js';
 import type { Instruction, SignedInstruction } from '../instructionTypes.js';
+import { formErrors } from './agreementSignatures.js';
 import { instructionId, isSignedBySigner } from './instructions.js';
 
 const evidenceOf = (evidence: CaseEvidence) => evidence as unknown as Evidence;
@@ -34,10 +35,12 @@ export function appealInstruction(caseId: string, { account, grounds, serial, si
   return { type: 'case.appeal', payload: { caseId, grounds }, signer: account, serial, signature };
 }
 
-/** Signatures that are not by whom they say. */
+/** Signatures that are not by whom they say, and evidence that cannot be signed. */
 export function disputeSignatureErrors(chainId: string, spec: DisputeSpec): FieldError[] {
+  const { evidence = [], filings = [], appeals = [] } = spec;
+  const form = formErrors({ evidence, filings });
+  if (form.length > 0) return form;
   const instruction = disputeInstruction(spec);
-  const { filings = [], appeals = [] } = spec;
   const cure = (command: string) => `sign it with kubectl enc dispute ${command}, for chain "${chainId}"`;
   if (!instruction) {
     const later = filings.length > 0 ? 'filings' : appeals.length > 0 ? 'appeals' : undefined;

@@ -16,6 +16,8 @@ export class Endpoint {
   avoidedUntil = 0;
   /** The same for large answers alone, of which quick small ones say nothing. */
   slowUntil = 0;
+  /** Not asked for the steps to a set that it names until then: they may have megabytes. */
+  noStepsUntil = 0;
 
   constructor(
     readonly url: string,
@@ -37,6 +39,11 @@ export class Endpoint {
   /** A large answer was waited for since `began`, whether it came or not. */
   waitedFor(began: number, now: number): void {
     if (now - began > this.timing.hedgeMs) this.slowUntil = Math.max(this.slowUntil, now + SLOW_TIMES * (now - began));
+  }
+
+  /** Asked since `began`, it did not show those to a set that it had named. */
+  showedNoSteps(began: number, now: number): void {
+    this.noStepsUntil = now + Math.min(MAX_PAUSE_MS, SLOW_TIMES * (now - began));
   }
 
   /** It gave an answer that did not verify. */

@@ -8,10 +8,12 @@ it.each<[Fault['kind'][], string]>([
   [['unverified', 'gone', 'gone', 'gone'], 'Pruned'],
   [['gone', 'gone', 'missing', 'missing'], 'Pruned'],
   [['gone', 'missing', 'unreachable', 'unreachable'], 'Pruned'],
+  [['missing', 'unreachable', 'unreachable', 'unreachable'], 'Unreachable'],
+  [['gone', 'unreachable', 'unreachable', 'unreachable'], 'Unreachable'],
   [['unverified', 'unverified', 'missing', 'missing'], 'Unverified'],
   [['unverified', 'missing', 'unreachable', 'unreachable'], 'Unverified'],
 ])('of four validators, %j make %s', (kinds, code) => {
-  expect(failureOf({ path: '/', timeoutMs: 1 }, kinds.map((kind) => ({ endpoint: 'e', kind, fault: kind })), { enough: 1, faulty: 1 }).code).toBe(code);
+  expect(failureOf({ path: '/', timeoutMs: 1 }, kinds.map((kind) => ({ endpoint: 'e', kind, fault: kind })), { enough: 1, faulty: 1, believed: 2 }).code).toBe(code);
 });
 
 it('keeps little of what a validator makes an error say', () => expect(faultOf({ url: 'e' }, new Error('x'.repeat(1_000_000))).fault).toHaveLength(1_000));

@@ -39,20 +39,31 @@ function kindOf(error: unknown): FaultKind {
   return error instanceof TransportError ? 'unreachable' : 'unverified';
 }
 
-/** That there is none, or none any more, stands where more than f say so and at most f say anything else. */
-function kindsThatCount(faults: readonly Fault[], faulty: number): Set<FaultKind> {
-  const kinds = faults.map(({ kind }) => kind).filter((kind) => kind !== 'unreachable');
+const ABSENT: readonly FaultKind[] = ['gone', 'missing'];
+
+interface Asked {
+  /** Answers that were needed. */
+  enough: number;
+  /** f. */
+  faulty: number;
+  /** So many hold an honest one, as far as so many are configured. */
+  believed: number;
+}
+
+/** That there is none, or none any more, stands where more than f say so and at most f say anything else; it counts for nothing where fewer than `believed` do. */
+function kindsThatCount(faults: readonly Fault[], { faulty, believed }: Asked): Set<FaultKind> {
+  const kinds = faults.map(({ kind }) => kind).filter((kind): boolean => kind !== 'unreachable');
   const prevails = (kind: FaultKind): boolean => {
     const saySo = kinds.filter((other) => other === kind).length;
     return saySo > faulty && kinds.length - saySo <= faulty;
   };
-  const absent = (['gone', 'missing'] as const).find(prevails);
-  return new Set(absent ? [absent] : kinds);
+  const absent = ABSENT.find(prevails);
+  const others = kinds.filter((kind) => !ABSENT.includes(kind));
+  return new Set(absent ? [absent] : kinds.length - others.length < believed ? others : kinds);
 }
 
-/** `enough`: how many answers were needed; `faulty`: f. */
-export function failureOf({ path, timeoutMs }: { path: string; timeoutMs: number }, faults: readonly Fault[], { enough, faulty }: { enough: number; faulty: number }): ChainError {
-  const kinds = kindsThatCount(faults, faulty);
+export function failureOf({ path, timeoutMs }: { path: string; timeoutMs: number }, faults: readonly Fault[], asked: Asked): ChainError {
+  const [{ enough }, kinds] = [asked, kindsThatCount(faults, asked)];
   const said = faults.map(({ endpoint, fault }) => `${endpoint}: ${fault}`).join('; ');
   const what = path.split('?')[0];
   const who = enough === 1 ? 'no validator' : `fewer than ${enough} validators`;

@@ -41,6 +41,14 @@ describe('receipts', () => {
     expect(await client.receiptsFor({ kind: 'Pod', namespace: 'shop', name: 'other' })).toEqual([]);
   });
 
+  it('lose steps that change nothing, which any header would do for', async () => {
+    const client = await network.startedClient();
+    const id = await submitted(client);
+    const { header, certificate } = network.chain.blocks[0]!;
+    for (const liar of network.validators) liar.tamper = (answer, asked) => (asked.startsWith('/v1/receipts/') ? { ...(answer as object), steps: [{ header, certificate, set: network.chain.validators.set }] } : answer);
+    expect((await client.receipt(id)).steps).toEqual([]);
+  });
+
   it('are searched for few objects at a time, as for all pods of a workload: a validator refuses more than 16', async () => {
     let [underWay, most] = [0, 0];
     const askAll = async () => {

@@ -1,7 +1,7 @@
 // Fetches receipts and verifies each against the known validators before it is returned.
 import { Gate } from '../../api/gate.js';
 import { followSteps, tookAll } from '../../receipts/setSteps.js';
-import type { ReceiptBundle } from '../../receipts/types.js';
+import type { ReceiptBundle, SetStep } from '../../receipts/types.js';
 import { verifyReceipt, type VerifiedReceipt } from '../../receipts/verify/verifyReceipt.js';
 import type { Genesis } from '../types.js';
 import { receiptsAnswer } from './answers.js';
@@ -57,7 +57,7 @@ export class ReceiptReader {
       timeoutMs: this.timing.callMs,
       read: (body: unknown) => {
         const { receipts, prunedBefore = 0 } = receiptsAnswer(body, 'answer');
-        return { found: receipts.map((receipt) => this.#about(subject, receipt)), prunedBefore };
+        return { found: receipts.slice(0, limit).map((receipt) => this.#about(subject, receipt)), prunedBefore };
       },
     };
     const enough = this.validators.enough;
@@ -86,7 +86,7 @@ export class ReceiptReader {
   }
 
   #verify(value: unknown): Found {
-    const bundle = value as ReceiptBundle;
+    const bundle = withoutIdleSteps(value as ReceiptBundle);
     const verified = verifyReceipt(bundle, this.genesis);
     if (!verified.ok) throw unverified(verified.message);
     // What is in the bundle proves only that some set signed which the genesis leads to: those who have left may still have their keys.
@@ -96,4 +96,10 @@ export class ReceiptReader {
     if (!tookAll(followSteps(this.genesis.chainId, this.genesis.validatorSet, steps).sets, steps)) throw unverified('the receipt has steps that do not lead on from the genesis');
     return { bundle, verified };
   }
+}
+
+/** Any header would do for one, and each costs the check of a certificate: a thousand in each of five receipts took ten seconds. The bundle's shape is not checked yet. */
+function withoutIdleSteps(bundle: ReceiptBundle): ReceiptBundle {
+  const changes = (step: SetStep | null): boolean => !step?.header || step.header.validatorsHash !== step.header.nextValidatorsHash;
+  return Array.isArray(bundle?.steps) ? { ...bundle, steps: bundle.steps.filter(changes) } : bundle;
 }

@@ -40,6 +40,20 @@ describe('what another has signed', () => {
     await expect(handOn()).rejects.toThrow(code('Refused', /Malformed/));
   });
 
+  it('shares no request with what others have signed', async () => {
+    const client = await network.startedClient();
+    await Promise.all([1, 2, 3].map((n) => client.handOn('case.open', network.chain.transaction('case.open', { n }))));
+    await expect.poll(() => network.validators[0]!.posts.map(({ length }) => length)).toEqual([1, 1, 1]);
+  });
+
+  it('is refused for a reason that passes where no more give a final one', async () => {
+    refuse(network.validators.slice(0, 1), 'Malformed');
+    refuse(network.validators.slice(1, 2), 'MempoolFull');
+    refuse(network.validators.slice(2, 3), 'MempoolSenderFull');
+    network.validators[3]!.fault = (path) => (path === '/v1/transactions' ? 'error' : undefined);
+    await expect(handOn()).rejects.toThrow(code('Refused', /Mempool/));
+  });
+
   it('is judged by one validator where no other is configured', async () => {
     expect(await handOn(network.endpoints.slice(0, 1))).toHaveLength(1);
     refuse(network.validators, 'Malformed');

@@ -40,6 +40,8 @@ interface Member {
 }
 
 interface Collecting {
+  /** All, the quickest first. */
+  members: readonly Member[];
   needed: number;
   /** So many refusals may be lies. */
   faulty: number;
@@ -82,7 +84,8 @@ export class Submitter {
     const patient = isPatient(type, payload);
     if (!patient) result.then(over, over);
     try {
-      const acknowledgements = await this.#collect(type, { id, raw }, { needed, faulty: this.validators.faulty, patient, timeoutMs, othersWithinMs: isFollowed(type, payload) ? this.#soonMs() : this.timing.laterMs });
+      const members = this.validators.pool.ordered(performance.now()).map((endpoint) => this.#senders.get(endpoint)!);
+      const acknowledgements = await this.#collect(type, { id, raw }, { members, needed, faulty: this.validators.faulty, patient, timeoutMs, othersWithinMs: isFollowed(type, payload) ? this.#soonMs() : this.timing.laterMs });
       return { receiptId: id, operationId, acknowledgements, finalised: (ms = this.timing.finalityMs) => withTimeout(result, id, ms) };
     } catch (error) {
       this.results.drop(id);
@@ -96,7 +99,9 @@ export class Submitter {
   /** What another has signed, to all. Where fewer than f+1 validators are configured, all of these are believed. */
   handOn(type: TransactionType, raw: string): Promise<Acknowledgement[]> {
     const needed = this.validators.enough;
-    return this.#collect(type, { id: idOfSent(raw), raw }, { needed, faulty: needed - 1, patient: false, timeoutMs: this.timing.callMs, othersWithinMs: 0 });
+    // In requests of its own: it may be a stranger's, made to spoil the answer about others.
+    const members = this.validators.pool.endpoints.map((endpoint) => ({ endpoint, sender: new TransactionSender(endpoint, this.timing) }));
+    return this.#collect(type, { id: idOfSent(raw), raw }, { members, needed, faulty: needed - 1, patient: false, timeoutMs: this.timing.callMs, othersWithinMs: 0 });
   }
 
   /** While little is under way, what follows a pod's admission is asked sooner than others would have joined it. */
@@ -108,11 +113,11 @@ export class Submitter {
    * `needed` acknowledgements of distinct validators: of f+1, at least one is of an honest one. All are asked at once; what is patient goes
    * to the f+1 quickest first, to the others when one of these is slow or says no, and else to them later, many in one request.
    */
-  #collect(type: TransactionType, transaction: { id: string; raw: string }, { needed, faulty, patient, timeoutMs, othersWithinMs }: Collecting): Promise<Acknowledgement[]> {
+  #collect(type: TransactionType, transaction: { id: string; raw: string }, { members: all, needed, faulty, patient, timeoutMs, othersWithinMs }: Collecting): Promise<Acknowledgement[]> {
     /** By the validators' keys: their places in the set shift when it changes. */
     const acknowledged = new Map<string, Acknowledgement>();
     const refusals: Refusal[] = [];
-    const order = this.validators.pool.ordered(performance.now()).map((endpoint) => this.#senders.get(endpoint)!);
+    const order = [...all];
     const others = patient ? order.splice(needed) : [];
     const silent = new Map([...this.#senders.values()].map(({ endpoint }) => [endpoint.url, `no answer within ${timeoutMs} ms`]));
     const decided = new AbortController();
@@ -138,7 +143,7 @@ export class Submitter {
         else askOthers();
         if ('refusal' in answer) refusals.push(answer.refusal);
         if (acknowledged.size >= needed) resolve([...acknowledged.values()]);
-        else if (acknowledged.size + pending < needed) fail();
+        else if (acknowledged.size + pending < needed && !mayYetAgree(refusals, pending, faulty)) fail();
       };
       ask(order);
     }).finally(() => decided.abort(DECIDED));
@@ -188,7 +193,7 @@ interface Count {
 /** More than f refusals hold one of an honest validator; what fewer say may be a lie. */
 function failure(type: string, id: string, { acknowledged, needed, refusals, silent, faulty }: Count): ChainError {
   const faults = [...silent].map(([endpoint, fault]) => ({ endpoint, fault }));
-  const refusal = mostCommon(refusals, ({ code }) => code, ({ message }) => message);
+  const refusal = reasonOfMost(refusals);
   // Each counts rates by itself: one that has not answered yet may take it.
   if (refusal && refusals.length > faulty)
     return new ChainError('Refused', `validators refused ${type}: ${refusal.code}: ${refusal.message}`, { refusal, ...(refusal.code === 'RateLimited' ? { stored: id } : {}), faults });
@@ -199,4 +204,17 @@ function failure(type: string, id: string, { acknowledged, needed, refusals, sil
     `${type} was acknowledged by ${acknowledged} validators, ${needed} are needed; without a usable answer: ${silentOnes || 'none'}${also}`,
     { ...(refusal ? { refusal } : {}), ...(acknowledged > 0 ? { stored: id } : {}), faults },
   );
+}
+
+/** Of as many, one that passes: by a final one, which may be a lie, the sender would give up. */
+function reasonOfMost(refusals: readonly Refusal[]): Refusal | undefined {
+  const passes = ({ code }: Refusal) => Number(PASSING.has(code));
+  return mostCommon(refusals.toSorted((a, b) => passes(b) - passes(a)), ({ code }) => code, ({ message }) => message);
+}
+
+/** Refusals differ, and those who have not answered can still make more than f of one reason. */
+function mayYetAgree(refusals: readonly Refusal[], pending: number, faulty: number): boolean {
+  const { code } = reasonOfMost(refusals) ?? {};
+  const alike = refusals.filter((other) => other.code === code).length;
+  return alike < refusals.length && alike <= faulty && alike + pending > faulty;
 }

@@ -24,3 +24,11 @@ it('lets so much wait for a validator that hangs, first what somebody waits for,
   await expect.poll(() => sent).toBe(14);
   await expect(sender.send('next', raw)).rejects.toThrow('asked');
 });
+
+it('puts no more into one request than a validator takes, however long their characters are written', async () => {
+  const sizes: number[] = [];
+  const request = ({ body }: { body: string }) => (sizes.push(Buffer.byteLength(body)), Promise.reject(new Error('asked')));
+  const sender = new TransactionSender({ transport: { request } } as unknown as Endpoint, { batchMs: 0 } as Timing);
+  await Promise.allSettled(Array.from({ length: 30 }, () => sender.send('id', '語'.repeat(80_000))));
+  expect([sizes.length, Math.max(...sizes) < 4 * 2 ** 20]).toEqual([3, true]);
+});

@@ -78,23 +78,25 @@ export class TransactionSender {
     else setTimeout(flush, this.timing.batchMs);
   }
 
-  #takeBatch(): Waiting[] {
+  /** With its transactions as they are sent, which can be three times as long. */
+  #takeBatch(): { batch: Waiting[]; texts: string[] } {
+    const texts: string[] = [];
     let bytes = 0;
-    let count = 0;
     for (const { raw } of this.#waiting) {
-      if (count > 0 && (count === MAX_BATCH || bytes + raw.length > MAX_BATCH_BYTES)) break;
-      bytes += raw.length;
-      count += 1;
+      const text = JSON.stringify(raw);
+      bytes += Buffer.byteLength(text);
+      if (texts.length > 0 && (texts.length === MAX_BATCH || bytes > MAX_BATCH_BYTES)) break;
+      texts.push(text);
+      this.#characters -= raw.length;
     }
-    this.#characters -= bytes;
-    return this.#waiting.splice(0, count);
+    return { batch: this.#waiting.splice(0, texts.length), texts };
   }
 
-  async #post(batch: Waiting[]): Promise<void> {
+  async #post({ batch, texts }: { batch: Waiting[]; texts: string[] }): Promise<void> {
     this.#inFlight += 1;
     const began = performance.now();
     try {
-      const body = JSON.stringify({ transactions: batch.map(({ raw }) => raw) });
+      const body = `{"transactions":[${texts.join(',')}]}`;
       const answer = await this.endpoint.transport.request({ method: 'POST', path: '/v1/transactions', body, timeoutMs: this.timing.requestMs, most: sizeOfSubmissionAnswer(batch.length) });
       if (answer.status !== 202) throw new TransportError('BadAnswer', `status ${answer.status}: ${reasonIn(answer.body)}`);
       const { acknowledgements, refusals } = submissionAnswer(answer.body, 'answer');

@@ -64,6 +64,7 @@ type GiveUp = (reason: Error) => void;
 
 const MAX_SOCKETS = 32;
 export const MAX_ANSWER_BYTES = 16 * 1024 * 1024;
+const NO_SUCCESS: AnswerSize = { bytes: 64 * 1024, values: 1_000 };
 
 /** What a validator says of its refusal, in an answer that is no success. */
 export function reasonIn(body: unknown): string {
@@ -99,8 +100,9 @@ export class Transport {
     try {
       const response = await this.#send(request, (begun) => (giveUp = begun));
       if (request.inflow) response.on('data', request.inflow.count);
-      const text = await readText(response, request.most?.bytes);
-      return { status: response.statusCode ?? 0, body: parse(text, request) };
+      const { statusCode: status = 0 } = response;
+      const most = status < 300 ? request.most : NO_SUCCESS;
+      return { status, body: parse(await readText(response, most?.bytes), request.path, most) };
     } catch (cause) {
       if (cause instanceof TransportError) throw cause;
       if (late) throw new TransportError('TimedOut', `no answer within ${request.timeoutMs} ms`, { cause });
@@ -177,7 +179,7 @@ export async function requestOnce(endpoint: string, request: Request): Promise<A
 
 const readText = (response: IncomingMessage, most = MAX_ANSWER_BYTES): Promise<string> => readBody(response, most, () => new TransportError('TooLarge', `the answer is larger than ${most} bytes`));
 
-function parse(text: string, { path, most }: Request): unknown {
+function parse(text: string, path: string, most: AnswerSize | undefined): unknown {
   try {
     return most ? parseMessage(text, most.values) : parseAnswer(text);
   } catch (cause) {

@@ -5,6 +5,7 @@ import { hasLongName, LONG_NAME_FAULT } from '../../api/parseAnswer.js';
 import { signEd25519 } from '../../crypto/ed25519.js';
 import { toHex } from '../../crypto/encoding.js';
 import { sha256Hex } from '../../crypto/hash.js';
+import { cutText } from '../../receipts/write/buildStatement.js';
 import { makeBatch } from '../batchSignature.js';
 import { acknowledgementMessage, acknowledgementsMessage } from '../signedMessages.js';
 import { isPatient, isUnhurried, podLetIn, podPlaced } from '../patience.js';
@@ -219,8 +220,9 @@ function notAValidator(transactionId: string): Refusal {
   return { transactionId, code: 'NotAValidator', message: 'this node is no member of the validator set and can promise nothing; submit to its members' };
 }
 
+/** Both can quote a name of the sender's, and clients take no longer ones. */
 function refusal(id: string, { code, message, field }: LedgerError): Refusal {
-  return { transactionId: id, code, message, ...(field === undefined ? {} : { field }) };
+  return { transactionId: id, code, message: cutText(message, 8_192), ...(field === undefined ? {} : { field: cutText(field, 1_024) }) };
 }
 
 /** Its id where it has one, else the hash of what was sent. */

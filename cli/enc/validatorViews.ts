@@ -1,9 +1,9 @@
 // What each validator says of itself, and what the others say of those that do not answer: informative, believed by nobody.
-import { SMALL, standingAnswer } from '../../chain/client/answers.js';
-import { requestOnce } from '../../chain/client/transport.js';
 import type { NodeStatus } from '../../chain/node/api/context.js';
 import { isCutOff } from '../../chain/node/nodeStatus.js';
+import { nodeStatusAnswer } from '../../chain/node/nodeStatusAnswer.js';
 import { faulty } from '../../receipts/quorum.js';
+import { askMember } from '../bpci/cluster/askMember.js';
 
 const TIMEOUT_MS = 3_000;
 
@@ -14,16 +14,6 @@ export interface ValidatorView {
   /** Highest block known of it; null when nothing is. */
   height: number | null;
   haltedSince: number | null;
-}
-
-async function statusOf(endpoint: string): Promise<NodeStatus | undefined> {
-  try {
-    const { status, body } = await requestOnce(endpoint, { path: '/v1/status', timeoutMs: TIMEOUT_MS, most: SMALL });
-    standingAnswer(body, 'status');
-    return status === 200 ? (body as NodeStatus) : undefined;
-  } catch {
-    return undefined;
-  }
 }
 
 /** A halt counts that more than f tell of, or all that can. */
@@ -45,6 +35,6 @@ export function viewsOf(addresses: readonly string[], answers: readonly NodeStat
 
 /** One view for each, in their order. */
 export async function askValidators(endpoints: readonly string[], addresses: readonly string[]): Promise<ValidatorView[]> {
-  const answers = await Promise.all(endpoints.map(statusOf));
+  const answers = await Promise.all(endpoints.map((endpoint) => askMember(endpoint, '/v1/status', nodeStatusAnswer, { timeoutMs: TIMEOUT_MS })));
   return viewsOf(addresses, answers.filter((answer) => answer !== undefined));
 }

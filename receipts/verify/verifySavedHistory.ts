@@ -3,7 +3,7 @@ import { verifyStateProof, type StateProof } from '../../crypto/stateProof.js';
 import { blockHeaderShape, certificateShape, chainIdShape } from '../chainShapes.js';
 import { EMPTY_HISTORY, historyKey, type HistoryRecord } from '../history.js';
 import { MAX_SET_STEPS, setStepShape } from '../setSteps.js';
-import { array, faultOf, integer, json, literal, nullable, object, text, type Shape } from '../shape.js';
+import { array, faultOf, hex, integer, literal, nullable, object, text, type Shape } from '../shape.js';
 import type { BlockHeader, Certificate, SetStep, Statement } from '../types.js';
 import { trustedSets, verifyTrusted, type Trust, type TrustFaultCode } from './trust.js';
 import { historyAnswerMembers, verifyHistory, type HistoryAnswer, type HistoryRange } from './verifyHistory.js';
@@ -30,8 +30,7 @@ export const provedAnswerMembers = {
   header: blockHeaderShape,
   certificate: certificateShape,
   value: nullable(text(0, MAX_RECORD_TEXT)),
-  /** Its form is checked where it is verified. */
-  proof: json as Shape<StateProof>,
+  proof: object({ siblings: array(hex(32), 0, 256) }, { leaf: object({ path: hex(32), valueHash: hex(32) }) }),
 };
 export const savedHistoryShape: Shape<SavedHistory> = object({
   version: literal(1),

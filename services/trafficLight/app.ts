@@ -43,7 +43,7 @@ const UNREADABLE: Readonly<Record<number, Fault>> = {
 function faultOf(error: unknown): Fault {
   if (error instanceof ShapeError) return { status: 422, code: 'InvalidRequest', message: error.message };
   if (error instanceof Busy) return { status: 503, code: 'Busy', message: 'not decided, because too many decisions are under way; try again in a moment' };
-  if (error instanceof ChainError) return { status: 503, code: error.details.refusal?.code ?? error.code, message: `not decided, because the decision could not be recorded: ${error.message}; try again when the validators answer` };
+  if (error instanceof ChainError) return { status: 503, code: (error.code === 'Refused' && error.details.refusal?.code) || error.code, message: `not decided, because the decision could not be recorded: ${error.message}; try again when the validators answer` };
   if (error instanceof StalePolicies) return { status: 503, code: error.code, message: `not decided, because ${error.message}` };
   const status = (error as { status?: unknown } | null)?.status;
   if (typeof status === 'number' && status >= 400 && status < 500) return UNREADABLE[status] ?? { status: 400, code: 'MalformedRequest', message: 'the body is no JSON object; send a flow with data, source and destination' };

@@ -6,8 +6,10 @@ import os from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { generateEd25519 } from '../../../crypto/ed25519.js';
-import { loadNodeConfig } from '../../../chain/node/config.js';
+import { loadValidatorKeys } from '../../../chain/client/keyFile.js';
+import { homeFiles, loadNodeConfig } from '../../../chain/node/config.js';
 import type { KubeApi } from '../../../kube/kubeApi.js';
+import { testStep } from '../../../receipts/testing/testValidators.js';
 import { assembleGenesis, missingMembers } from './assembleGenesis.js';
 import { conduct } from './conduct.js';
 import { awaitFirstBlock } from './firstBlock.js';
@@ -169,12 +171,17 @@ describe('a member', () => {
     expect(await home.accept(genesis).finally(close)).toMatch(/^v-0-[0-9a-f]{8} is not in the genesis/);
   });
 
-  it('whose volume was lost does so too if it came after the genesis; one whose name is free starts at once', async () => {
+  it('whose volume was lost does so too if it came after the genesis; one whose name is free starts at once, whatever steps are made up', async () => {
     const genesis = assembleGenesis(settings, identities, generateEd25519());
     let value: string | null = null;
-    const { port, close } = await answering(() => ({ value, steps: [{ set: { validators: [{ ...genesis.validatorSet.validators[0], address: 'v-7' }] } }] }));
+    const set = genesis.validatorSet;
+    const blsKeys = set.validators.map(({ address }) => loadValidatorKeys(homeFiles(path.join(folder, address)).key).bls.privateKey);
+    const step = testStep({ set, blsKeys, ed25519Keys: [] }, { ...set, validators: [{ ...set.validators[0]!, address: 'v-7' }] }, { chainId: CHAIN });
+    let steps = [{ ...step, set: { ...set, validators: [{ ...set.validators[0]!, address: 'v-8' }] } }];
+    const { port, close } = await answering(() => ({ value, steps }));
     const here = { ...settings, ports: { ...settings.ports, api: port }, validators: settings.validators.map(({ name }) => ({ name, host: '127.0.0.1' })) };
     expect(await (await openHome(path.join(folder, 'newcomer'), 'validator', 'v-8', here)).accept(genesis)).toMatch(/^v-8 is not in the genesis/);
+    steps = [step];
     const home = await openHome(path.join(folder, 'lost-later'), 'validator', 'v-7', here);
     await expect(home.accept(genesis)).rejects.toThrow('the validator set names another key for v-7');
     const unanswered = await openHome(path.join(folder, 'lost-later'), 'validator', 'v-7', { ...here, ports: { ...here.ports, api: 1 } });

@@ -1,6 +1,7 @@
 // On a new chain, who only uses it starts after those who make it: a dozen programs that start at once keep one another from it on a small machine.
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ask } from '../validatorApi.js';
+import { statusAnswer } from '../../../chain/client/answers.js';
+import { askMember } from './askMember.js';
 import { endpointsOf } from './check.js';
 import type { ClusterSettings } from './settings.js';
 
@@ -14,7 +15,7 @@ const LONGEST_MS = 60_000;
 export async function awaitFirstBlock(settings: ClusterSettings, longestMs = LONGEST_MS): Promise<void> {
   const deadline = Date.now() + longestMs;
   const endpoints = endpointsOf(settings);
-  const heightAt = ({ url }: { url: string }) => Promise.race([ask<{ height: number }>(url, '/v1/status').then(({ height }) => height, () => 0), sleep(ANSWER_MS, 0)]);
+  const heightAt = async ({ url }: { url: string }) => (await askMember(url, '/v1/status', statusAnswer, { timeoutMs: ANSWER_MS }))?.height ?? 0;
   for (let turn = 0; endpoints.length > 0 && Date.now() < deadline; turn++) {
     if ((await heightAt(endpoints[turn % endpoints.length]!)) > 0) return;
     await sleep(EVERY_MS);

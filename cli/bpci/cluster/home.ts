@@ -3,16 +3,18 @@ import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { EVERYWHERE, hostAndPort } from '../../../api/listen.js';
 import { generateEd25519, type Ed25519KeyPair } from '../../../crypto/ed25519.js';
-import { STEPS_PATH } from '../../../chain/client/answers.js';
+import { open, stepsAnswer, STEPS_PATH } from '../../../chain/client/answers.js';
+import { KnownSets } from '../../../chain/client/knownSets.js';
 import { homeFiles, type NodeFile } from '../../../chain/node/config.js';
 import { createFile, disk, makeDirectory, replaceFile } from '../../../chain/node/storage/durableFile.js';
 import { keepKeysPrivate, loadKeyFile, loadValidatorKeys, type ValidatorKeys } from '../../../chain/client/keyFile.js';
 import { encodeKeyFile, generateValidatorKeys } from '../../../chain/node/validatorKeys.js';
-import { stateKeys, type AccountRecord, type Genesis } from '../../../chain/types.js';
+import { stateKeys, type Genesis } from '../../../chain/types.js';
+import { array, object, text, type Shape } from '../../../receipts/shape.js';
 import type { SetStep } from '../../../receipts/types.js';
 import { CliError } from '../cliError.js';
 import { jsonBytes } from '../jsonFile.js';
-import { ask } from '../validatorApi.js';
+import { askMember } from './askMember.js';
 import { endpointsOf } from './check.js';
 import { accountIdentity, validatorIdentity, type PublicIdentity } from './identity.js';
 import { checkedGenesis } from './publication.js';
@@ -73,7 +75,7 @@ async function validatorHome(directory: string, name: string, settings: ClusterS
       const listed = validators.find(({ address }) => address === name);
       // Once it was let in, it starts without the others.
       const isNew = !existsSync(files.config);
-      const holder = listed ?? (isNew ? await memberSince(settings, name) : undefined);
+      const holder = listed ?? (isNew ? await memberSince(settings, genesis, name) : undefined);
       // Remembered, for nobody may answer the next time.
       const mark = path.join(directory, NAME_TAKEN);
       if (holder && !listed && !own(holder)) await replaceFile(disk, mark, new Uint8Array(), 0o644);
@@ -98,7 +100,7 @@ async function accountHome(directory: string, name: string, settings: ClusterSet
     identity: accountIdentity(settings.chainId, name, keys),
     accept: async ({ accounts }) => {
       const needed = settings.accounts.find((one) => one.name === name)?.roles ?? [];
-      const account = accounts.find(({ publicKey }) => publicKey === keys.publicKey) ?? (await accountSince(settings, keys.publicKey));
+      const account = accounts.find(({ publicKey }) => publicKey === keys.publicKey) ?? (await accountSince(settings, keys.publicKey, needed));
       if (account && needed.every((role) => account.roles.includes(role))) return `${name} holds account ${account.name} (${account.roles.join(', ')})`;
       const lost = accounts.find((one) => one.name === name);
       const cure = `restore the volume that held its key before, or have the validators vote for this one${lost ? ` in place of ${lost.publicKey}` : ''} (docs/operations/lost-keys.md)`;
@@ -113,17 +115,20 @@ const whoAnswers = (settings: ClusterSettings): string[] => [
   ...settings.validators.flatMap(({ host, apiPort }) => (apiPort === undefined ? [] : `http://${hostAndPort({ host, port: apiPort })}`)),
 ];
 
-/** One that the genesis does not have: the validators can give a role to a new key. Who only claims it is refused by the chain. */
-async function accountSince(settings: ClusterSettings, publicKey: string): Promise<AccountRecord | undefined> {
-  const record = `/v1/state?key=${stateKeys.account(publicKey)}`;
-  const answers = await Promise.all(whoAnswers(settings).map((url) => ask<{ value: string | null }>(url, record).catch(() => ({ value: null }))));
-  const found = answers.find(({ value }) => value !== null)?.value;
-  return found ? (JSON.parse(found) as AccountRecord) : undefined;
+type Holder = { name: string; roles: readonly string[] };
+const holderShape = open(object({ name: text(0, 512), roles: array(text(1, 64), 0, 64) }), ['name', 'roles']);
+const holderIn: Shape<Holder> = (body, at) => holderShape(JSON.parse(text(2, 65_536)((body as { value?: unknown }).value, at)), at);
+
+/** One with these roles that the genesis does not have: the validators can give a role to a new key. Who only claims it is refused by the chain. */
+async function accountSince(settings: ClusterSettings, publicKey: string, needed: readonly string[] = []): Promise<Holder | undefined> {
+  const answers = await Promise.all(whoAnswers(settings).map((url) => askMember(url, `/v1/state?key=${stateKeys.account(publicKey)}`, holderIn)));
+  return answers.find((account) => account && needed.every((role) => account.roles.includes(role)));
 }
 
-/** Who has this name in the set that came last, if any came after that of the genesis. */
-async function memberSince(settings: ClusterSettings, name: string): Promise<SetStep['set']['validators'][number] | undefined> {
-  const answers = await Promise.all(whoAnswers(settings).map((url) => ask<{ steps?: SetStep[] }>(url, STEPS_PATH).then(({ steps = [] }) => steps, () => [])));
+/** Who has this name in the last set that certified steps lead to, if any came after that of the genesis. */
+async function memberSince(settings: ClusterSettings, { chainId, validatorSet }: Genesis, name: string): Promise<SetStep['set']['validators'][number] | undefined> {
+  const proved: Shape<SetStep[]> = (body, at) => new KnownSets(chainId, validatorSet, stepsAnswer(body, at).steps).steps;
+  const answers = await Promise.all(whoAnswers(settings).map(async (url) => (await askMember(url, STEPS_PATH, proved, { most: undefined })) ?? []));
   return answers.toSorted((a, b) => b.length - a.length)[0]?.at(-1)?.set.validators.find(({ address }) => address === name);
 }
 

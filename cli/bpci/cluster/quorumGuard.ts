@@ -1,9 +1,8 @@
 // What the validators' own status says against a step of a rollout, or against fewer pods. Pods do not show it: a member may have none, and those of a halted chain are ready.
-import { standingAnswer } from '../../../chain/client/answers.js';
 import type { NodeStatus } from '../../../chain/node/api/context.js';
+import { nodeStatusAnswer } from '../../../chain/node/nodeStatusAnswer.js';
 import { faulty, quorum } from '../../../receipts/quorum.js';
-import { faultOf } from '../../../receipts/shape.js';
-import { askStatus } from '../validatorApi.js';
+import { askMember } from './askMember.js';
 import { endpointsOf } from './check.js';
 import type { ClusterSettings } from './settings.js';
 
@@ -15,10 +14,9 @@ const BRING_BACK = 'Bring back who is missing; if validators.replicas was lowere
 
 export const standingsIn = (settings: ClusterSettings): StandingOf => async (pod) => {
   const endpoint = endpointsOf(settings).find(({ name }) => name === pod);
-  const status = endpoint && (await askStatus(endpoint.url).catch(() => undefined));
-  if (!status || faultOf(standingAnswer, status) !== undefined) return undefined;
+  const status = endpoint && (await askMember(endpoint.url, '/v1/status', nodeStatusAnswer));
   // Version 0.1.0 does not say its quorum.
-  return { ...status, quorum: status.quorum ?? quorum(status.validators.length, settings.finalityThreshold) };
+  return status && { ...status, quorum: status.quorum ?? quorum(status.validators.length, settings.finalityThreshold) };
 };
 
 /** Blocks; who is further behind is catching up, and does not vote. */
@@ -57,7 +55,7 @@ export function beforeEnding(standings: readonly (Standing | undefined)[]): stri
   const { ahead, liars } = foremost(standings);
   if (ahead.length === 0) return 'a validator to tell the Job its status';
   // A chain that has yet to begin may wait long for other parties.
-  if (ahead.at(-1)!.height === 0) return undefined;
+  if (ahead[0]!.height === 0) return undefined;
   const halted = ahead.filter((standing) => standing.halted !== null || spare(standing) < 0)[liars];
   if (!halted) return undefined;
   return spare(halted) < 0 ? `the halted chain: ${whoIsMissing(halted)}. ${BRING_BACK}` : 'the halted chain, of which a quorum is connected (docs/operations/runbooks/chain-halted.md)';
