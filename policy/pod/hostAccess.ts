@@ -87,13 +87,16 @@ function waysIn(spec: Spec): string[] {
   return [...flags, ...hostProcess, ...containersOf(spec).flatMap(ofContainer), ...ofVolumes(spec)];
 }
 
+/** Each repeats its container's name, which in a template can have any length. */
+const MOST_NAMED = 16;
+
 export function hostAccessGuards({ spec = {} }: PodLike): Violation[] {
   const ways = waysIn(spec as Spec);
   if (ways.length === 0) return [];
   return [
     guard(
       'HostAccess',
-      `it would reach into its node by ${ways.join(', ')}, and so into pods that were placed there under a verdict`,
+      `it would reach into its node by ${ways.slice(0, MOST_NAMED).join(', ')}${ways.length > MOST_NAMED ? ' and more' : ''}, and so into pods that were placed there under a verdict`,
       `leave that out (of the host, ${LOOKED_AT.join(', ')} may be mounted readOnly, ${BY_FOLDER} by a subPath alone; a subPath there and in /lib/modules is one folder deep, or below share, src or include); or run it with the control plane in kube-system, or in a namespace that the chart's webhooks.hostNamespaces (--host-namespaces) names`,
     ),
   ];

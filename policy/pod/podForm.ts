@@ -1,14 +1,17 @@
 // Whether a template's pod has maps and lists where Kubernetes does, as far as it is read here. Its schema leaves that open, and a text that is read as a map has a member for each character.
 import { showValue } from '../../api/fieldError.js';
 
-/** A map with the forms of some members, a list of one form, or anything. */
-type Form = { readonly [member: string]: Form } | readonly [Form] | undefined;
+/** A map with the forms of some members, a list of one form, or neither: a list that is sorted as a text is written out for each comparison. */
+type Form = { readonly [member: string]: Form } | readonly [Form] | typeof PLAIN;
 
+const PLAIN = 'plain';
 const MAP = {};
-const LIST = [undefined] as const;
+const LIST = [PLAIN] as const;
 const RESOURCES = { requests: MAP, limits: MAP };
-const SECURITY = { seccompProfile: MAP, appArmorProfile: MAP, windowsOptions: MAP, seLinuxOptions: MAP, capabilities: { add: LIST, drop: LIST }, sysctls: [MAP] } as const;
-const CONTAINERS = [{ resources: RESOURCES, securityContext: SECURITY, ports: [MAP], volumeMounts: [MAP] }] as const;
+const SECURITY = { seccompProfile: MAP, appArmorProfile: MAP, windowsOptions: MAP, seLinuxOptions: MAP, capabilities: { add: LIST, drop: LIST }, sysctls: [{ name: PLAIN }] } as const;
+const HANDLER = { httpGet: { host: PLAIN }, tcpSocket: { host: PLAIN } } as const;
+const PROBES = { livenessProbe: HANDLER, readinessProbe: HANDLER, startupProbe: HANDLER, lifecycle: { postStart: HANDLER, preStop: HANDLER } };
+const CONTAINERS = [{ name: PLAIN, image: PLAIN, resources: RESOURCES, securityContext: SECURITY, ports: [{ hostPort: PLAIN }], volumeMounts: [MAP], ...PROBES }] as const;
 const EXPRESSIONS = [{ values: LIST }] as const;
 const NODE_TERM = { matchExpressions: EXPRESSIONS, matchFields: EXPRESSIONS };
 const POD_TERM = { labelSelector: { matchLabels: MAP, matchExpressions: EXPRESSIONS }, namespaces: LIST, matchLabelKeys: LIST, mismatchLabelKeys: LIST };
@@ -18,7 +21,7 @@ const POD_SPEC: Form = {
   containers: CONTAINERS,
   initContainers: CONTAINERS,
   ephemeralContainers: CONTAINERS,
-  volumes: [{ hostPath: MAP }],
+  volumes: [{ name: PLAIN, hostPath: MAP, image: { reference: PLAIN } }],
   tolerations: [MAP],
   nodeSelector: MAP,
   affinity: {
@@ -35,12 +38,12 @@ const POD_SPEC: Form = {
 const isList = (form: Form): form is readonly [Form] => Array.isArray(form);
 
 function faultIn(value: unknown, form: Form, path: string): string | undefined {
-  if (form === undefined) return undefined;
+  if (form === PLAIN) return typeof value === 'object' && value !== null ? `${path} is ${showValue(value)}, where a pod has one text or number` : undefined;
   if (typeof value !== 'object' || value === null || Array.isArray(value) !== isList(form)) return `${path} is ${showValue(value)}, where a pod has a ${isList(form) ? 'list' : 'map'}`;
   const members = value as Record<string, unknown>;
   const parts: [unknown, Form, string][] = isList(form)
     ? (value as unknown[]).map((item, index) => [item, form[0], `${path}[${index}]`])
-    : Object.keys(form).flatMap((name) => ((members[name] ?? null) === null ? [] : [[members[name], form[name], `${path}.${name}`]]));
+    : Object.keys(form).flatMap((name) => ((members[name] ?? null) === null ? [] : [[members[name], form[name]!, `${path}.${name}`]]));
   for (const part of parts) {
     const fault = faultIn(...part);
     if (fault !== undefined) return fault;

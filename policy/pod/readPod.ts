@@ -18,7 +18,7 @@ const MOST_KEPT = 8 * 1024;
 const MOST_NUMBERED = 16;
 
 /** What would take long to read, or to judge. */
-function excess({ spec = {} }: PodLike): Violation | undefined {
+export function excess({ spec = {} }: PodLike): Violation | undefined {
   const containers = containersOf(spec).length;
   if (containers > MOST_CONTAINERS) return guard('TooManyContainers', `it has ${containers} containers; at most ${MOST_CONTAINERS} are judged`, 'divide the pod');
   const tolerations = spec.tolerations?.length ?? 0;

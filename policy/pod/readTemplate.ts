@@ -4,7 +4,7 @@ import { asCreated } from './asCreated.js';
 import { withLimitRanges, type LimitRangeLike } from './limitRanges.js';
 import { FORM_CURE, formFault } from './podForm.js';
 import type { PodLike } from './podLike.js';
-import { readNewPod, type ReadPod } from './readPod.js';
+import { excess, readNewPod, type ReadPod } from './readPod.js';
 
 const invalid = (fault: string): ReadPod => ({ pod: null, guards: [guard('InvalidField', fault, FORM_CURE)] });
 
@@ -12,6 +12,9 @@ const invalid = (fault: string): ReadPod => ({ pod: null, guards: [guard('Invali
 export function readTemplate({ spec = {}, ...template }: PodLike, ranges: readonly LimitRangeLike[]): ReadPod {
   const fault = formFault(spec, 'spec.template.spec');
   if (fault !== undefined) return invalid(fault);
+  // Before LimitRanges are copied into each container.
+  const tooMuch = excess({ spec });
+  if (tooMuch) return { pod: null, guards: [tooMuch] };
   try {
     return readNewPod(asCreated({ ...template, spec: withLimitRanges(spec, ranges) }));
   } catch (error) {

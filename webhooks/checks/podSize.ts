@@ -7,7 +7,15 @@ import type { CheckContext } from './check.js';
 
 /** Ordinary ones have some 5 KB. */
 const MOST_BYTES = 2 ** 20;
-const bytesOf = (object: AdmissionRequest['object']): number => (object === null ? 0 : Buffer.byteLength(JSON.stringify(object)));
+/** At most, in protobuf, where -1 takes 11 bytes and members that were left out take some too. The kubelet repeats the path of each mount in the status. */
+function storedBytes(value: unknown): number {
+  if (typeof value === 'string') return Buffer.byteLength(value) + 2;
+  if (typeof value !== 'object' || value === null) return typeof value === 'number' && value < 0 ? 11 : String(value).length + 1;
+  if (Array.isArray(value)) return value.reduce((sum: number, item) => sum + storedBytes(item), 0);
+  return Object.entries(value).reduce((sum, [name, member]) => sum + Buffer.byteLength(name) + 4 + storedBytes(member) * (name === 'mountPath' ? 2 : 1), 8);
+}
+/** As it is read here, and as it is stored. */
+const MEASURES = [(object: unknown) => Buffer.byteLength(JSON.stringify(object)), storedBytes];
 /** Only these can be of any depth; of the deepest that can be read here now, a later change could not be. */
 const bulkOf = (object: AdmissionRequest['object']): string | undefined => bulkErrors((object?.metadata as { managedFields?: unknown } | undefined)?.managedFields)[0]?.message;
 
@@ -16,7 +24,10 @@ export function sizeGuards({ user, object, oldObject }: AdmissionRequest, { oper
   if (user === operatorUser) return [];
   const bulk = bulkOf(object);
   if (bulk !== undefined && bulkOf(oldObject) === undefined) return [guard('TooLarge', `the pod's metadata.managedFields ${bulk}`, 'leave them out')];
-  const bytes = bytesOf(object);
-  if (bytes <= MOST_BYTES || bytes <= bytesOf(oldObject)) return [];
-  return [guard('TooLarge', `the pod has ${bytes} bytes, and the operator needs room to write into it: at most ${MOST_BYTES} are let in`, 'put long texts, such as those in env or labels, into a ConfigMap')];
+  for (const bytesOf of MEASURES) {
+    const bytes = bytesOf(object);
+    if (bytes <= MOST_BYTES || bytes <= bytesOf(oldObject)) continue;
+    return [guard('TooLarge', `the pod has ${bytes} bytes, and the operator needs room to write into it: at most ${MOST_BYTES} are let in`, 'put long texts, such as those in env or labels, into a ConfigMap')];
+  }
+  return [];
 }

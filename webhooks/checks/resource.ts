@@ -139,7 +139,9 @@ async function questionOf(request: AdmissionRequest, context: CheckContext): Pro
   const resource = request.object as unknown as Resource;
   const old = (request.oldObject ?? undefined) as unknown as Resource | undefined;
   const shape = validateApplied(resource, old);
-  const errors = shape.length > 0 ? shape : [...meaningErrors(resource, old, context.client.chainId), ...sizeErrors(resource)];
+  // Its size first: the expressions of a Proposal that is too large would take seconds to compile.
+  const form = shape.length > 0 ? shape : sizeErrors(resource);
+  const errors = form.length > 0 ? form : meaningErrors(resource, old, context.client.chainId);
   if (errors.length > 0) return { guards: errors.map(fieldGuard) };
   if ((resource.kind as Kind) === 'EncCluster') {
     const fault = enforcesFault(request.object?.metadata?.annotations);
