@@ -29,6 +29,8 @@ const HEDGES_AT_ONCE = 8;
 /** Round trips until a large answer begins, over a new connection: a second copy would take half of the line to its end. */
 const FIRST_BYTE = 3;
 
+const answersIn = (faults: readonly Fault[]): number => faults.filter(({ kind }) => kind !== 'unreachable').length;
+
 export class Validators {
   readonly #hedges = new Gate(HEDGES_AT_ONCE);
   readonly #line = new Line();
@@ -65,7 +67,7 @@ export class Validators {
       const { answers, faults } = await this.#askOnce(question, deadline, enough);
       if (answers.length === enough) return answers;
       // The last round may end for want of time; what validators said before that tells more.
-      if (told.length === 0 || faults.some(({ kind }) => kind !== 'unreachable')) told = faults;
+      if (told.length === 0 || answersIn(faults) >= Math.max(1, answersIn(told))) told = faults;
       const missing = faults.filter(({ kind }) => kind === 'missing' || kind === 'gone').length;
       if (missing > this.faulty || performance.now() + pause >= deadline) throw this.failure(question, told, enough);
       await sleep(pause);
@@ -107,7 +109,7 @@ export class Validators {
       return read();
     } catch (error) {
       const began = performance.now();
-      if (!(error instanceof UnknownSetError) || began < endpoint.noStepsUntil) throw error;
+      if (!(error instanceof UnknownSetError) || !this.pool.isAskedForSteps(endpoint, began)) throw error;
       try {
         // What it cannot prove by steps is not believed, whatever kept it from it.
         await this.learnSets(endpoint, signal).catch((cause: unknown) => {

@@ -15,3 +15,12 @@ it('those that answer come before those that never did, also when the pause afte
   absent.answered(10);
   expect(order(60_000)).toEqual(['http://a', 'http://c', 'http://b']);
 });
+
+it('does not ask for steps for a while who took long to show none, unless all did', () => {
+  const pool = new EndpointPool(['http://a', 'http://b'], DEFAULT_TIMING);
+  const [a, b] = [pool.endpoints[0]!, pool.endpoints[1]!];
+  a.showedNoSteps(0, 100);
+  expect([pool.isAskedForSteps(a, 3_000), pool.isAskedForSteps(b, 3_000), pool.isAskedForSteps(a, 3_300)]).toEqual([false, true, true]);
+  b.showedNoSteps(0, 100);
+  expect(pool.isAskedForSteps(a, 3_000)).toBe(true);
+});

@@ -68,6 +68,11 @@ export class EndpointPool {
     return this.endpoints.toSorted((a, b) => avoided(a) - avoided(b) || slow(a) - slow(b) || a.failures - b.failures || a.latencyMs - b.latencyMs);
   }
 
+  /** Where none has shown any, it may have been the line. */
+  isAskedForSteps(endpoint: Endpoint, now: number): boolean {
+    return endpoint.noStepsUntil <= now || this.endpoints.every(({ noStepsUntil }) => noStepsUntil > now);
+  }
+
   close(): void {
     for (const { transport } of this.endpoints) transport.close();
   }

@@ -46,12 +46,15 @@ describe('what another has signed', () => {
     await expect.poll(() => network.validators[0]!.posts.map(({ length }) => length)).toEqual([1, 1, 1]);
   });
 
-  it('is refused for a reason that passes where no more give a final one', async () => {
+  it.each([
+    ['MempoolFull', 'MempoolSenderFull'],
+    ['RateLimited', 'Internal'],
+  ])('is refused for %s or %s where no more give a final reason', async (one, other) => {
     refuse(network.validators.slice(0, 1), 'Malformed');
-    refuse(network.validators.slice(1, 2), 'MempoolFull');
-    refuse(network.validators.slice(2, 3), 'MempoolSenderFull');
+    refuse(network.validators.slice(1, 2), one);
+    refuse(network.validators.slice(2, 3), other);
     network.validators[3]!.fault = (path) => (path === '/v1/transactions' ? 'error' : undefined);
-    await expect(handOn()).rejects.toThrow(code('Refused', /Mempool/));
+    await expect(handOn()).rejects.toThrow(code('Refused', new RegExp(`${one}|${other}`)));
   });
 
   it('is judged by one validator where no other is configured', async () => {

@@ -30,6 +30,8 @@ const DECIDED = 'decided';
 const HEDGE_TIMES = 3;
 /** Refusals that pass by themselves: the validator has yet to see the block that the verdict rests on, or its pool to shrink. */
 export const PASSING: ReadonlySet<string> = new Set(['UnknownPolicyHeight', 'TooFarAhead', 'MempoolFull', 'MempoolSenderFull', 'UnknownSender']);
+/** Said of the validator, not of the transaction. */
+export const OF_ITSELF: ReadonlySet<string> = new Set(['Internal', 'NotAValidator', 'MempoolFull', 'TooFarAhead', 'Busy', 'RateLimited']);
 
 type Refusal = { code: string; message: string; field?: string };
 type Answer = { acknowledgement: Acknowledgement; by: string } | { refusal: Refusal } | { fault: string };
@@ -208,7 +210,7 @@ function failure(type: string, id: string, { acknowledged, needed, refusals, sil
 
 /** Of as many, one that passes: by a final one, which may be a lie, the sender would give up. */
 function reasonOfMost(refusals: readonly Refusal[]): Refusal | undefined {
-  const passes = ({ code }: Refusal) => Number(PASSING.has(code));
+  const passes = ({ code }: Refusal) => Number(PASSING.has(code) || OF_ITSELF.has(code));
   return mostCommon(refusals.toSorted((a, b) => passes(b) - passes(a)), ({ code }) => code, ({ message }) => message);
 }
 

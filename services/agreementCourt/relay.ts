@@ -1,5 +1,6 @@
 // Hands on what parties and arbitrators signed themselves: the court has no key and can decide nothing; validators check every transaction.
 import { ChainError } from '../../chain/client/chainError.js';
+import { OF_ITSELF } from '../../chain/client/submitter.js';
 import type { Courier } from '../../chain/client/types.js';
 import type { Acknowledgement, SignedTransaction, TransactionType } from '../../chain/types.js';
 import { describe } from '../../receipts/shape.js';
@@ -22,9 +23,6 @@ export function readTransaction<T extends TransactionType>(raw: unknown, type: T
   if (typeof value?.body?.payload !== 'object' || value.body.payload === null) throw new CourtError('BadRequest', 'transaction.body.payload: is no object', 'transaction.body.payload');
   return value as SignedTransaction<T>;
 }
-
-/** Said of the validator, not of the transaction. */
-const OF_ITSELF: ReadonlySet<string> = new Set(['Internal', 'NotAValidator', 'MempoolFull', 'TooFarAhead', 'Busy', 'RateLimited']);
 
 /** To all, so that none can keep it back. Taken when f+1 have signed for it; rejects with CourtError 'Refused' when more than f refuse it, and else with ChainError. */
 export async function relay(courier: Courier, type: TransactionType, raw: string): Promise<{ acknowledgements: Acknowledgement[]; refusals: [] }> {

@@ -27,7 +27,7 @@ export function sizeGuards({ user, object, oldObject }: AdmissionRequest, { oper
   for (const bytesOf of MEASURES) {
     const bytes = bytesOf(object);
     if (bytes <= MOST_BYTES || bytes <= bytesOf(oldObject)) continue;
-    return [guard('TooLarge', `the pod has ${bytes} bytes, and the operator needs room to write into it: at most ${MOST_BYTES} are let in`, 'put long texts, such as those in env or labels, into a ConfigMap')];
+    return [guard('TooLarge', `the pod has ${bytes} bytes, as JSON or by an estimate of what etcd stores, and the operator needs room to write into it: at most ${MOST_BYTES} are let in`, 'put long texts, such as those in env or labels, into a ConfigMap')];
   }
   return [];
 }
