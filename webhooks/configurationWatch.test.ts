@@ -56,3 +56,14 @@ it.each([
   const failure = await recordTampering(context, { kind, operation: 'DELETE', hooks: ['admission'], object: { kind, metadata: { name: CONFIGURATION } } }, () => givesUp).catch((error: unknown) => error);
   expect([failure, submit.mock.calls.length, receiptsFor.mock.calls.length]).toEqual(givesUp ? [away, times, 0] : [undefined, times, 2]);
 });
+
+it.each([
+  ['MempoolFull', 2],
+  ['Malformed', 1],
+])('that is refused for %s is sent %i times', async (code, times) => {
+  const submit = vi.fn().mockRejectedValueOnce(new ChainError('Refused', 'no', { refusal: { code, message: '' } })).mockResolvedValue({});
+  const context = { client: { submit, receiptsFor: () => Promise.resolve([]), policySet: () => aPolicySet() }, now: () => 1 } as unknown as Parameters<typeof recordTampering>[0];
+  const kind = 'ValidatingWebhookConfiguration';
+  await recordTampering(context, { kind, operation: 'DELETE', hooks: ['admission'], object: { kind, metadata: { name: CONFIGURATION } } }, () => false).catch(() => undefined);
+  expect(submit).toHaveBeenCalledTimes(times);
+});

@@ -2,6 +2,7 @@
 import { randomUUID } from 'node:crypto';
 import { ChainError } from '../chain/client/chainError.js';
 import { hasReceipt } from '../chain/client/hasReceipt.js';
+import { isRefusedForGood } from '../chain/client/refusals.js';
 import { untilReached } from '../chain/client/untilReached.js';
 import { Informer, type InformerMetrics } from '../kube/informer.js';
 import type { KubeApi } from '../kube/kubeApi.js';
@@ -56,7 +57,7 @@ export function tamperingFacts({ kind, operation, object, hooks, isFoundAtStart 
   };
 }
 
-/** Nothing else tells of it once it is put right, so its receipt is asked for until validators take that; rejects with ChainError when they refuse it, or it `givesUp`. */
+/** Nothing else tells of it once it is put right, so its receipt is asked for until validators take that; rejects with ChainError when they refuse it for good, or it `givesUp`. */
 export async function recordTampering({ client, now }: Pick<CheckContext, 'client' | 'now'>, tampering: Tampering, givesUp: () => boolean): Promise<void> {
   const operationId = randomUUID();
   let isAgain = false;
@@ -67,7 +68,8 @@ export async function recordTampering({ client, now }: Pick<CheckContext, 'clien
     isAgain = true;
     await client.submit('admission.verdict', { facts, verdict: evaluate(client.policySet(), facts) }, { operationId });
   };
-  await untilReached(send, { isFinal: (error) => !(error instanceof ChainError && error.code === 'Unreachable') || givesUp(), tell: () => undefined });
+  const mayPass = (error: unknown) => error instanceof ChainError && ['Unreachable', 'Refused'].includes(error.code) && !isRefusedForGood(error);
+  await untilReached(send, { isFinal: (error) => !mayPass(error) || givesUp(), tell: () => undefined });
 }
 
 /** What was done to them while nobody watched, or the watch did not tell; to be asked before they are written. */

@@ -135,6 +135,7 @@ class VerifyingChainClient implements ChainClient, Courier {
   async catchUp(): Promise<void> {
     const { holdMs, callMs, retryMs } = this.#timing;
     const { header } = await latestHeader(this.#chain, this.#validators, this.#timing, 1);
+    this.#state.knowsOf(header.height);
     this.#policies.refresh(header.height);
     const deadline = performance.now() + holdMs + callMs;
     while (this.#policies.isDue || header.timestamp - this.head().timestamp > holdMs + this.#blockTimeMs) {

@@ -19,6 +19,15 @@ describe('state', () => {
     expect(await client.getState('nothing')).toEqual({ value: undefined, height: 2 });
   });
 
+  it('is not as of before a block that was caught up with, though that has not come', async () => {
+    for (const one of network.validators) one.fault = (path) => (path.startsWith('/v1/events') ? 'close' : undefined);
+    const client = await network.startedClient({ timing: { holdMs: 5_000 } });
+    network.chain.commit({ a: 1 });
+    await client.catchUp();
+    for (const liar of network.validators.slice(0, 3)) liar.frozenAt = 1;
+    expect([client.head().height, await client.getState('a'), await client.getState('a')]).toEqual([1, { value: 1, height: 2 }, { value: 1, height: 2 }]);
+  });
+
   it('waits for the height that is asked for', async () => {
     const client = await network.startedClient();
     const reading = client.getState('a', { minHeight: 3 });

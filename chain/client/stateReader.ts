@@ -27,10 +27,17 @@ function mustBeFull({ entries, more }: StateListAnswer): void {
 }
 
 export class VerifyingStateReader {
+  #known = 0;
+
   constructor(
     private readonly validators: Validators,
     private readonly chain: HeaderChain,
   ) {}
+
+  /** This block is final, though it may not have come here: one validator could keep it back, and answer as of before it. */
+  knowsOf(height: number): void {
+    this.#known = Math.max(this.#known, height);
+  }
 
   /** Never older than the verified head when it is asked, nor than `minHeight`. */
   async get<T>(key: string, { minHeight = 0, timeoutMs }: ReadOptions): Promise<VerifiedState<T>> {
@@ -112,7 +119,7 @@ export class VerifyingStateReader {
   }
 
   #floor(minHeight: number): number {
-    return Math.max(minHeight, this.chain.started ? this.chain.head.height : 0);
+    return Math.max(minHeight, this.#known, this.chain.started ? this.chain.head.height : 0);
   }
 
   #mustProve(answer: CertifiedHeader, floor: number): void {

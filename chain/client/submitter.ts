@@ -14,8 +14,8 @@ import { faultOf } from './faults.js';
 import type { HeaderChain } from './headerChain.js';
 import { unverified } from './headerChain.js';
 import type { AccountKey } from './keyFile.js';
-import { mostCommon } from './mostCommon.js';
 import { withTimeout, type PendingResults } from './pendingResults.js';
+import { mayYetAgree, PASSING, reasonOfMost, type Refusal } from './refusals.js';
 import type { Timing } from './timing.js';
 import { TransactionSender, type SubmissionOutcome } from './transactionSender.js';
 import type { Submission, SubmitOptions } from './types.js';
@@ -28,12 +28,7 @@ const FIRST_PAUSE_MS = 60;
 const DECIDED = 'decided';
 /** Of what those that are asked first take as a rule; then the others are asked too. */
 const HEDGE_TIMES = 3;
-/** Refusals that pass by themselves: the validator has yet to see the block that the verdict rests on, or its pool to shrink. */
-export const PASSING: ReadonlySet<string> = new Set(['UnknownPolicyHeight', 'TooFarAhead', 'MempoolFull', 'MempoolSenderFull', 'UnknownSender']);
-/** Said of the validator, not of the transaction. */
-export const OF_ITSELF: ReadonlySet<string> = new Set(['Internal', 'NotAValidator', 'MempoolFull', 'TooFarAhead', 'Busy', 'RateLimited']);
 
-type Refusal = { code: string; message: string; field?: string };
 type Answer = { acknowledgement: Acknowledgement; by: string } | { refusal: Refusal } | { fault: string };
 
 interface Member {
@@ -206,17 +201,4 @@ function failure(type: string, id: string, { acknowledged, needed, refusals, sil
     `${type} was acknowledged by ${acknowledged} validators, ${needed} are needed; without a usable answer: ${silentOnes || 'none'}${also}`,
     { ...(refusal ? { refusal } : {}), ...(acknowledged > 0 ? { stored: id } : {}), faults },
   );
-}
-
-/** Of as many, one that passes: by a final one, which may be a lie, the sender would give up. */
-function reasonOfMost(refusals: readonly Refusal[]): Refusal | undefined {
-  const passes = ({ code }: Refusal) => Number(PASSING.has(code) || OF_ITSELF.has(code));
-  return mostCommon(refusals.toSorted((a, b) => passes(b) - passes(a)), ({ code }) => code, ({ message }) => message);
-}
-
-/** Refusals differ, and those who have not answered can still make more than f of one reason. */
-function mayYetAgree(refusals: readonly Refusal[], pending: number, faulty: number): boolean {
-  const { code } = reasonOfMost(refusals) ?? {};
-  const alike = refusals.filter((other) => other.code === code).length;
-  return alike < refusals.length && alike <= faulty && alike + pending > faulty;
 }

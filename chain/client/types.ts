@@ -53,7 +53,7 @@ export interface ChainClient {
   head(): BlockHeader;
   /** The latest of which `policySet` is known to be the set: behind the head while a change cannot be read. */
   policyHead(): BlockHeader;
-  /** Resolves when the policy set is that of the latest block that f+1 validators show, and the head no further behind than blocks are held back. Rejects with ChainError. */
+  /** Resolves when the policy set, and state that is read from then on, are those of the latest block that f+1 validators show, and the head no further behind than blocks are held back. Rejects with ChainError. */
   catchUp(): Promise<void>;
   /** The steps from the genesis' validator set to the present one, the earliest first: verified, and the same from more than half of the endpoints. */
   validatorChanges(): Promise<SetStep[]>;

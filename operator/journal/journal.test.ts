@@ -131,6 +131,7 @@ it.each<[ChainErrorCode, string, number]>([
   ['Unreachable', '', 3],
   ['Expired', '', 3],
   ['Refused', 'MempoolFull', 3],
+  ['Refused', 'Busy', 3],
   ['Timeout', '', 1],
   ['Refused', 'BadPayload', 1],
 ])('after %s %s twice, a report is sent %i times', async (code, refusal, times) => {

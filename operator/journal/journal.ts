@@ -5,7 +5,7 @@ import { Gate } from '../../api/gate.js';
 import { settlesWithin } from '../../api/settlesWithin.js';
 import { ChainError } from '../../chain/client/chainError.js';
 import { hasReceipt } from '../../chain/client/hasReceipt.js';
-import { PASSING } from '../../chain/client/submitter.js';
+import { isRefusedForGood } from '../../chain/client/refusals.js';
 import type { ChainClient, FinalisedResult } from '../../chain/client/types.js';
 import { describeError } from '../../kube/describeError.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
@@ -58,7 +58,7 @@ const WAIT_MS = 2_000;
 const REMEMBERED_MS = 10 * 60_000;
 
 /** After a timeout it will come into a block, and what is refused for good is refused again. */
-const isSettled = (error: unknown): boolean => error instanceof ChainError && (error.code === 'Timeout' || (error.code === 'Refused' && !PASSING.has(error.details.refusal?.code ?? '')));
+const isSettled = (error: unknown): boolean => (error instanceof ChainError && error.code === 'Timeout') || isRefusedForGood(error);
 const whatOf = ({ trace: { kind, namespace, name } }: Deed): string => `${kind} ${namespace}/${name}`;
 const sameness = ({ trace: { kind, namespace, name, uid, has } }: Deed): string => JSON.stringify([kind, namespace, name, uid, has]);
 

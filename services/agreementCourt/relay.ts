@@ -1,6 +1,6 @@
 // Hands on what parties and arbitrators signed themselves: the court has no key and can decide nothing; validators check every transaction.
 import { ChainError } from '../../chain/client/chainError.js';
-import { OF_ITSELF } from '../../chain/client/submitter.js';
+import { OF_ITSELF } from '../../chain/client/refusals.js';
 import type { Courier } from '../../chain/client/types.js';
 import type { Acknowledgement, SignedTransaction, TransactionType } from '../../chain/types.js';
 import { describe } from '../../receipts/shape.js';

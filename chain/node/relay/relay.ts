@@ -263,12 +263,15 @@ export class Relay {
     return sayPruned >= this.#enough && this.#givesUpOnNext() && this.#install(this.#chain.height);
   }
 
-  /** Leaves a source that gives too few blocks. The others are asked only while the last block here is old. */
+  /** Leaves a source that gives too few blocks. The others are asked only while the last block here is old, or short of the aim. */
   async #watchPace(): Promise<void> {
     const everyMs = patienceMs(this.config.genesis.consensus.blockTimeMs) + HOLD_MS;
     let before: Look | undefined;
     while (await sleep(everyMs, true, { signal: this.#stopped.signal }).catch(() => false)) {
-      const others = Date.now() - this.#chain.header.timestamp > everyMs ? await this.#heightOfOthers().catch(() => undefined) : undefined;
+      const isShort = this.#chain.height < (this.#aim ?? 0);
+      const others = isShort || Date.now() - this.#chain.header.timestamp > everyMs ? await this.#heightOfOthers().catch(() => undefined) : undefined;
+      // At the start, one that lies may have been the only one to answer.
+      if (isShort && others) this.#aim = Math.min(this.#aim!, others.sure);
       const now = others && { own: this.#chain.height, ...others };
       const { isBehind, isSlow } = keepingUp(before, now);
       this.#isBehind = isBehind;

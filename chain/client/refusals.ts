@@ -1,0 +1,27 @@
+// Why validators refuse a transaction: which reasons pass, and which of several is believed.
+import { ChainError } from './chainError.js';
+import { mostCommon } from './mostCommon.js';
+
+export type Refusal = { code: string; message: string; field?: string };
+
+/** Refusals that pass by themselves: the validator has yet to see the block that the verdict rests on, or its pool to shrink. */
+export const PASSING: ReadonlySet<string> = new Set(['UnknownPolicyHeight', 'TooFarAhead', 'MempoolFull', 'MempoolSenderFull', 'UnknownSender']);
+/** Said of the validator, not of the transaction. */
+export const OF_ITSELF: ReadonlySet<string> = new Set(['Internal', 'NotAValidator', 'MempoolFull', 'TooFarAhead', 'Busy', 'RateLimited']);
+
+const passes = (refusal?: Refusal): boolean => refusal !== undefined && (PASSING.has(refusal.code) || OF_ITSELF.has(refusal.code));
+
+/** To send it again is of no use. A faulty validator can choose among the other reasons. */
+export const isRefusedForGood = (error: unknown): boolean => error instanceof ChainError && error.code === 'Refused' && !passes(error.details.refusal);
+
+/** Of as many, one that passes: by a final one, which may be a lie, the sender would give up. */
+export function reasonOfMost(refusals: readonly Refusal[]): Refusal | undefined {
+  return mostCommon(refusals.toSorted((a, b) => Number(passes(b)) - Number(passes(a))), ({ code }) => code, ({ message }) => message);
+}
+
+/** Refusals differ, and those who have not answered can still make more than f of one reason. */
+export function mayYetAgree(refusals: readonly Refusal[], pending: number, faulty: number): boolean {
+  const { code } = reasonOfMost(refusals) ?? {};
+  const alike = refusals.filter((other) => other.code === code).length;
+  return alike < refusals.length && alike <= faulty && alike + pending > faulty;
+}
