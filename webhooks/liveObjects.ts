@@ -2,12 +2,9 @@
 import type { KubeApi } from '../kube/kubeApi.js';
 import { ifThere, isTooLong } from '../kube/kubeError.js';
 import { RESOURCES, within, type KubeList } from '../kube/kubeObject.js';
-import type { LimitRangeLike } from '../policy/pod/limitRanges.js';
+import { LIMIT_RANGE_BYTES, type LimitRangeLike } from '../policy/pod/limitRanges.js';
 import type { KubeObject } from './admission/review.js';
 import type { CheckContext } from './checks/check.js';
-
-/** Of all in a namespace, as JSON. Beyond, a template is judged without them; its pods never are. */
-const LIMIT_RANGE_BYTES = 256 * 1024;
 
 /** A pod may have megabytes, and many requests may wait for validators with it. */
 const whoAndWhere = ({ metadata: { uid = '', labels = {} } = {}, spec }: KubeObject): KubeObject => ({ metadata: { uid, labels }, spec: { nodeName: spec?.['nodeName'] } });

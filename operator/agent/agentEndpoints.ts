@@ -8,9 +8,10 @@ import type { KubeApi } from '../../kube/kubeApi.js';
 import type { ConfigMap } from '../../kube/kubeObject.js';
 import type { Logger } from '../runtime/logger.js';
 import type { OperatorMetrics } from '../runtime/metrics.js';
+import { sparingly } from '../runtime/sparingly.js';
 import { announcedIn, type AgentConfig } from './config.js';
 import { EndpointBeats } from './endpointBeats.js';
-import { withinRoom } from './endpointPlan.js';
+import { withinRoom, type WantedEndpoint } from './endpointPlan.js';
 import { offeredSigner, ownSigner } from './endpointSigners.js';
 import { endpointsOnLedger } from './endpointsOnLedger.js';
 import { ServicePods } from './servicePods.js';
@@ -30,14 +31,16 @@ export interface AgentParts {
 }
 
 export function agentEndpoints({ config, api, client, chain, logger, metrics, keys, offers, isCommitted }: AgentParts): { start(): void; stop(): Promise<void> } {
-  const changed = () => {
+  const changed = sparingly(() => {
     beats.changed();
     toSign?.queue.add('endpoints');
-  };
+  });
   const pods = new ServicePods({ api, logger, metrics, changed });
   const wanted = () => {
-    const serving = pods.wanted();
-    return { wanted: [...announcedIn(config.nodes), ...withinRoom(serving ?? [])], pausing: pods.pausing(), complete: serving !== undefined };
+    const [serving, pausing] = [pods.wanted(), pods.pausing()];
+    const kept = new Set(withinRoom([...(serving ?? []), ...pausing]));
+    const isKept = (endpoint: WantedEndpoint) => kept.has(endpoint);
+    return { wanted: [...announcedIn(config.nodes), ...(serving ?? []).filter(isKept)], pausing: pausing.filter(isKept), complete: serving !== undefined };
   };
   const signed = () => {
     const { wanted: serving, pausing, complete } = wanted();
@@ -52,7 +55,7 @@ export function agentEndpoints({ config, api, client, chain, logger, metrics, ke
     isCommitted,
     sign: offers ? offeredSigner((node) => offers.get(`${config.offers}/${node}`)) : ownSigner(client.chainId, keys),
   });
-  offers?.onChange(() => beats.changed());
+  offers?.onChange(sparingly(() => beats.changed()));
   return {
     start: () => {
       pods.start();

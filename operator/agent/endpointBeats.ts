@@ -5,9 +5,11 @@ import type { ChainWriter } from '../ledger/chainWriter.js';
 import { describeError } from '../../kube/describeError.js';
 import type { Logger } from '../runtime/logger.js';
 import { answerMicros } from './answerTime.js';
-import { beatsOf, idOf, planOf, type EndpointFacts, type EndpointPlan } from './endpointPlan.js';
+import { beatsOf, idOf, planOf, withinRoom, type EndpointFacts, type EndpointPlan } from './endpointPlan.js';
 
 const EVERY_MS = 1_000;
+/** Put, and removed, in one look: everybody's beats wait for them. */
+const AT_ONCE = 256;
 /** What the ledger refused is not sent again before. */
 const REFUSAL_STANDS_MS = 10_000;
 /** What got no answer while the chain stood still is executed later, and nobody tells. */
@@ -69,7 +71,7 @@ export class EndpointBeats {
     const { isCommitted, sign, wanted } = this.sources;
     const { put, remove, silent } = planOf({ ...wanted(), known: this.#known, isCommitted, sign });
     const isOpen = (endpoint: ServiceEndpoint) => !this.#refused.has(idOf(endpoint));
-    return { put: put.filter(isOpen), remove: remove.filter(isOpen), silent };
+    return { put: [...withinRoom(put.filter(isOpen), AT_ONCE)], remove: [...withinRoom(remove.filter(isOpen), AT_ONCE)], silent };
   }
 
   async #look(): Promise<void> {

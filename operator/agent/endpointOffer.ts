@@ -20,7 +20,8 @@ const WAIT_FOR_OFFER_MS = 1_000;
 
 /** Of a BLS signature, in hex. */
 const SIGNATURE = /^[0-9a-f]{192}$/;
-const isSigned = (endpoint: Partial<ServiceEndpoint> | null): endpoint is ServiceEndpoint => typeof endpoint?.blsSignature === 'string' && SIGNATURE.test(endpoint.blsSignature);
+const isSigned = (endpoint: Partial<ServiceEndpoint> | null): endpoint is ServiceEndpoint =>
+  typeof endpoint?.serviceId === 'string' && typeof endpoint.endpointUrl === 'string' && typeof endpoint.blsSignature === 'string' && SIGNATURE.test(endpoint.blsSignature);
 
 /** Whether the signature is good is for the ledger to check; what is none would hold up the endpoints of all nodes, which are announced together. */
 export function endpointsIn(offer: ConfigMap | undefined): ServiceEndpoint[] {

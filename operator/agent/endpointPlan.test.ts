@@ -29,6 +29,14 @@ describe('withinRoom', () => {
     const other = [endpoint(8, { serviceId: 'shop/web' }), endpoint(9, { serviceId: 'shop/web' })];
     expect(withinRoom([...wanted, ...other], 4).map(({ endpointUrl }) => endpointUrl.at(-4))).toEqual(['1', '8', '2', '9']);
   });
+
+  it('leaves out what a node could not offer, signed, in one ConfigMap', () => {
+    const many = Array.from({ length: 2_990 }, (_, host) => endpoint(host, { serviceId: `payments/${'x'.repeat(63)}` }));
+    const [neighbour, elsewhere] = [endpoint(1, { serviceId: 'shop/web' }), endpoint(1, { nodeId: 'eu-2' })];
+    const kept = withinRoom([...many, neighbour, elsewhere]);
+    const offered = JSON.stringify(kept.map((one) => ({ ...one, blsSignature: 'a'.repeat(192) }))).length;
+    expect([kept.includes(neighbour), kept.includes(elsewhere), offered < 1_000_000, offered > 900_000]).toEqual([true, true, true, true]);
+  });
 });
 
 describe('beatsOf', () => {

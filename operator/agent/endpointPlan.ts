@@ -7,12 +7,29 @@ export type WantedEndpoint = Omit<ServiceEndpoint, 'blsSignature'>;
 /** Namespace and name, and address: what the ledger knows an endpoint by. */
 export const idOf = ({ serviceId, endpointUrl }: Pick<ServiceEndpoint, 'serviceId' | 'endpointUrl'>): string => `${serviceId} ${endpointUrl}`;
 
-/** So many can be measured every second, and fit the one ConfigMap that tells nodes' own agents what to sign. */
-const MOST_IN_ALL = 3_000;
+/** So many can be measured every second. */
+export const MOST_IN_ALL = 3_000;
+/** Of a ConfigMap's 1 MiB: one tells nodes' own agents what to sign, and each offers that in another, beside its commitment. */
+const MOST_BYTES = 950_000;
+const SIGNATURE_BYTES = ',"blsSignature":""'.length + 192;
+
+/** Those that fit these ConfigMaps, in this order. */
+function fitting<E extends WantedEndpoint>(endpoints: readonly E[]): E[] {
+  const offered = new Map<string, number>();
+  let asked = 0;
+  return endpoints.filter((endpoint) => {
+    const bytes = Buffer.byteLength(JSON.stringify(endpoint)) + 1;
+    const onNode = (offered.get(endpoint.nodeId) ?? 0) + bytes + SIGNATURE_BYTES;
+    if (Math.max(onNode, asked + bytes) > MOST_BYTES) return false;
+    offered.set(endpoint.nodeId, onNode);
+    asked += bytes;
+    return true;
+  });
+}
 
 /** Namespaces have their turns: one with many takes no room from those with few. */
-export function withinRoom(wanted: readonly WantedEndpoint[], most = MOST_IN_ALL): readonly WantedEndpoint[] {
-  if (wanted.length <= most) return wanted;
+export function withinRoom<E extends WantedEndpoint>(wanted: readonly E[], most = MOST_IN_ALL): readonly E[] {
+  if (wanted.length <= most && fitting(wanted).length === wanted.length) return wanted;
   const turns = new Map<string, number>();
   const inTurn = wanted.map((endpoint) => {
     const namespace = endpoint.serviceId.split('/', 1)[0]!;
@@ -20,7 +37,7 @@ export function withinRoom(wanted: readonly WantedEndpoint[], most = MOST_IN_ALL
     turns.set(namespace, turn + 1);
     return { endpoint, turn };
   });
-  return inTurn.toSorted((a, b) => a.turn - b.turn).slice(0, most).map(({ endpoint }) => endpoint);
+  return fitting(inTurn.toSorted((a, b) => a.turn - b.turn).slice(0, most).map(({ endpoint }) => endpoint));
 }
 
 export interface EndpointFacts {

@@ -5,7 +5,7 @@ import type { NodeKey } from '../../chain/client/keyFile.js';
 import { signServiceEndpoint } from '../../chain/client/serviceEndpoint.js';
 import type { ServiceEndpoint } from '../../chain/types.js';
 import type { ConfigMap } from '../../kube/kubeObject.js';
-import type { EndpointFacts } from './endpointPlan.js';
+import { idOf, type EndpointFacts } from './endpointPlan.js';
 import { endpointsIn } from './endpointOffer.js';
 
 type Signer = EndpointFacts['sign'];
@@ -25,9 +25,13 @@ export function ownSigner(chainId: string, keys: ReadonlyMap<string, NodeKey>): 
 
 /** Of what nodes offer, that alone counts which was asked for; the signature is for the ledger to check. */
 export function offeredSigner(offer: (node: string) => ConfigMap | undefined): Signer {
-  return (endpoint) =>
-    endpointsIn(offer(endpoint.nodeId)).find((offered) => {
-      const { blsSignature: _, ...fields } = offered;
-      return isDeepStrictEqual(fields, endpoint);
-    });
+  // Read once, not for each of its endpoints: a node may have thousands.
+  const read = new WeakMap<ConfigMap, Map<string, ServiceEndpoint>>();
+  return (endpoint) => {
+    const made = offer(endpoint.nodeId);
+    if (!made) return undefined;
+    if (!read.has(made)) read.set(made, new Map(endpointsIn(made).map((offered) => [idOf(offered), offered])));
+    const offered = read.get(made)!.get(idOf(endpoint));
+    return isDeepStrictEqual(offered, { ...endpoint, blsSignature: offered?.blsSignature }) ? offered : undefined;
+  };
 }

@@ -8,7 +8,7 @@ import type { KubeApi } from '../../kube/kubeApi.js';
 import { RESOURCES, within, type Pod, type Service } from '../../kube/kubeObject.js';
 import type { Logger } from '../runtime/logger.js';
 import type { OperatorMetrics } from '../runtime/metrics.js';
-import type { WantedEndpoint } from './endpointPlan.js';
+import { MOST_IN_ALL, type WantedEndpoint } from './endpointPlan.js';
 
 export interface ServicePodsSources {
   api: KubeApi;
@@ -52,7 +52,13 @@ export class ServicePods {
   }
 
   #ofEach(find: (service: Service, pods: readonly Pod[]) => WantedEndpoint[]): WantedEndpoint[] {
-    return [...this.#pods].flatMap(([namespace, pods]) => this.#services.byIndex(namespace).flatMap((service) => find(service, pods.list())));
+    return [...this.#pods].flatMap(([namespace, copy]) => {
+      const pods = copy.list();
+      const found: WantedEndpoint[] = [];
+      // No namespace gets more.
+      for (const service of this.#services.byIndex(namespace)) if (found.length < MOST_IN_ALL) found.push(...find(service, pods));
+      return found;
+    });
   }
 
   #follow(namespace: string): void {

@@ -3,10 +3,16 @@ import type { Workload } from '../../api/index.js';
 import { enforcingCluster } from '../../policy/enforcingCluster.js';
 import { evaluate } from '../../policy/evaluate.js';
 import { dataFactsFrom } from '../../policy/pod/dataFacts.js';
-import type { LimitRangeLike } from '../../policy/pod/limitRanges.js';
+import { LIMIT_RANGE_BYTES, type LimitRangeLike } from '../../policy/pod/limitRanges.js';
 import { readTemplate } from '../../policy/pod/readTemplate.js';
 import type { PolicySet, Verdict } from '../../policy/types.js';
 import { podTemplate } from './podTemplate.js';
+
+/** As for the webhooks; no more of them is looked at than that. */
+function areTooLarge(ranges: readonly LimitRangeLike[]): boolean {
+  let bytes = 0;
+  return ranges.some((range) => (bytes += JSON.stringify(range).length) > LIMIT_RANGE_BYTES);
+}
 
 /** Null where no EncCluster enforces the namespace. `now` in ms: agreements and time windows depend on it. */
 export function previewVerdict(set: PolicySet, workload: Workload, namespaceLabels: Record<string, string>, ranges: readonly LimitRangeLike[], now: number): Verdict | null {
@@ -17,7 +23,7 @@ export function previewVerdict(set: PolicySet, workload: Workload, namespaceLabe
   const { metadata, spec } = podTemplate(workload);
   const pod = { metadata: { ...metadata, namespace, name }, spec };
   const { data, guards } = dataFactsFrom(pod);
-  const read = readTemplate(pod, ranges);
+  const read = readTemplate(pod, areTooLarge(ranges) ? [] : ranges);
   return evaluate(set, {
     operation: 'CREATE',
     time: now,

@@ -7,6 +7,9 @@ export interface LimitRangeLike {
   spec?: { limits?: { type?: string; default?: Amounts; defaultRequest?: Amounts; max?: Amounts; min?: Amounts }[] };
 }
 
+/** Of all in a namespace, as JSON. Beyond, a template is judged without them; its pods never are. */
+export const LIMIT_RANGE_BYTES = 256 * 1024;
+
 /** More kinds of resources than any pod is admitted with. */
 const MOST_KINDS = 128;
 /** The last counts. */
