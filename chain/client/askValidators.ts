@@ -69,7 +69,8 @@ export class Validators {
       // The last round may end for want of time; what validators said before that tells more.
       if (told.length === 0 || answersIn(faults) >= Math.max(1, answersIn(told))) told = faults;
       const missing = faults.filter(({ kind }) => kind === 'missing' || kind === 'gone').length;
-      if (missing > this.faulty || performance.now() + pause >= deadline) throw this.failure(question, told, enough);
+      if (missing > this.faulty) throw this.failure(question, faults, enough);
+      if (performance.now() + pause >= deadline) throw this.failure(question, told, enough);
       await sleep(pause);
     }
   }

@@ -14,14 +14,16 @@ const passes = (refusal?: Refusal): boolean => refusal !== undefined && (PASSING
 /** To send it again is of no use. A faulty validator can choose among the other reasons. */
 export const isRefusedForGood = (error: unknown): boolean => error instanceof ChainError && error.code === 'Refused' && !passes(error.details.refusal);
 
-/** Of as many, one that passes: by a final one, which may be a lie, the sender would give up. */
-export function reasonOfMost(refusals: readonly Refusal[]): Refusal | undefined {
-  return mostCommon(refusals.toSorted((a, b) => Number(passes(b)) - Number(passes(a))), ({ code }) => code, ({ message }) => message);
+/** One that passes, where at most f give another: by that, which may be a lie, the sender would give up. */
+export function reasonOfMost(refusals: readonly Refusal[], faulty: number): Refusal | undefined {
+  const passing = refusals.filter(passes);
+  const counted = passing.length > 0 && refusals.length - passing.length <= faulty ? passing : refusals;
+  return mostCommon(counted, ({ code }) => code, ({ message }) => message);
 }
 
 /** Refusals differ, and those who have not answered can still make more than f of one reason. */
 export function mayYetAgree(refusals: readonly Refusal[], pending: number, faulty: number): boolean {
-  const { code } = reasonOfMost(refusals) ?? {};
+  const { code } = reasonOfMost(refusals, faulty) ?? {};
   const alike = refusals.filter((other) => other.code === code).length;
   return alike < refusals.length && alike <= faulty && alike + pending > faulty;
 }

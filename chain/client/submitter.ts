@@ -190,7 +190,7 @@ interface Count {
 /** More than f refusals hold one of an honest validator; what fewer say may be a lie. */
 function failure(type: string, id: string, { acknowledged, needed, refusals, silent, faulty }: Count): ChainError {
   const faults = [...silent].map(([endpoint, fault]) => ({ endpoint, fault }));
-  const refusal = reasonOfMost(refusals);
+  const refusal = reasonOfMost(refusals, faulty);
   // Each counts rates by itself: one that has not answered yet may take it.
   if (refusal && refusals.length > faulty)
     return new ChainError('Refused', `validators refused ${type}: ${refusal.code}: ${refusal.message}`, { refusal, ...(refusal.code === 'RateLimited' ? { stored: id } : {}), faults });

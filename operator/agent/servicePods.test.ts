@@ -68,6 +68,14 @@ describe('pods that serve a Service', () => {
     expect(pausing()).toEqual([]);
   });
 
+  it('are sought for no more Services of a namespace than could have room', async () => {
+    const { metadata, spec, ...rest } = service('app=api');
+    const ports = Array.from({ length: 250 }, (_, index) => ({ name: `p${index}`, port: 1_000 + index }));
+    lists[SERVICES] = Array.from({ length: 100 }, (_, index) => ({ ...rest, metadata: { ...metadata, name: `s${index}`, uid: `u${index}` }, spec: { ...spec, ports } }));
+    pods.start();
+    await soon(() => expect(urls()).toHaveLength(6_000));
+  });
+
   it('are none while the Service says it wrongly', async () => {
     lists[SERVICES] = [service('app')];
     pods.start();

@@ -18,6 +18,9 @@ export interface ServicePodsSources {
   changed: () => void;
 }
 
+/** Endpoints of one namespace, or ports where these have none: it gets no more than half of them. */
+const MOST_WALKED = 2 * MOST_IN_ALL;
+
 export class ServicePods {
   readonly #services: Informer<Service>;
   readonly #allowance = new Allowance();
@@ -48,15 +51,22 @@ export class ServicePods {
 
   /** Of pods that are not ready now, as many as a service has room for beside the others. */
   pausing(): WantedEndpoint[] {
-    return this.#ofEach((service, pods) => endpointsOf(service, pods, isPausing).slice(0, MOST_ENDPOINTS - endpointsOf(service, pods).length));
+    return this.#ofEach((service, pods) => {
+      const pausing = endpointsOf(service, pods, isPausing);
+      return pausing.length === 0 ? [] : pausing.slice(0, MOST_ENDPOINTS - endpointsOf(service, pods).length);
+    });
   }
 
   #ofEach(find: (service: Service, pods: readonly Pod[]) => WantedEndpoint[]): WantedEndpoint[] {
     return [...this.#pods].flatMap(([namespace, copy]) => {
       const pods = copy.list();
       const found: WantedEndpoint[] = [];
-      // No namespace gets more.
-      for (const service of this.#services.byIndex(namespace)) if (found.length < MOST_IN_ALL) found.push(...find(service, pods));
+      let walked = 0;
+      for (const service of this.#services.byIndex(namespace)) {
+        const some = find(service, pods);
+        found.push(...some);
+        if ((walked += Math.max(some.length, service.spec.ports?.length ?? 0)) >= MOST_WALKED) break;
+      }
       return found;
     });
   }

@@ -222,11 +222,13 @@ export class Relay {
   }
 
   /** Not of those that are catching up themselves. Rejects with TransportError when no other answers. */
-  async #heightOfOthers(): Promise<Omit<Look, 'own'>> {
+  async #heightOfOthers(): Promise<Omit<Look, 'own'> & { areMany: boolean }> {
     const ask = async ({ transport }: Endpoint) => statusAnswer((await transport.request({ path: '/v1/status', timeoutMs: DEFAULT_TIMING.requestMs, most: SMALL, signal: this.#stopped.signal })).body, 'status');
     const heights = (await Promise.allSettled(this.#pool.endpoints.map(ask))).flatMap((answer) => (answer.status === 'fulfilled' && !answer.value.syncing ? answer.value.height : []));
     if (heights.length === 0) throw new TransportError('Unreachable', 'none of the validators is in sync and says how high it is');
-    return { sure: heights.toSorted((a, b) => b - a)[Math.min(this.#enough, heights.length) - 1]!, highest: Math.max(...heights) };
+    // Then the faulty ones can neither raise nor lower what is sure.
+    const areMany = heights.length >= Math.min(2 * this.#enough - 1, this.#pool.endpoints.length);
+    return { areMany, sure: heights.toSorted((a, b) => b - a)[Math.min(this.#enough, heights.length) - 1]!, highest: Math.max(...heights) };
   }
 
   async #run(): Promise<void> {
@@ -271,7 +273,7 @@ export class Relay {
       const isShort = this.#chain.height < (this.#aim ?? 0);
       const others = isShort || Date.now() - this.#chain.header.timestamp > everyMs ? await this.#heightOfOthers().catch(() => undefined) : undefined;
       // At the start, one that lies may have been the only one to answer.
-      if (isShort && others) this.#aim = Math.min(this.#aim!, others.sure);
+      if (isShort && others?.areMany) this.#aim = Math.min(this.#aim!, others.sure);
       const now = others && { own: this.#chain.height, ...others };
       const { isBehind, isSlow } = keepingUp(before, now);
       this.#isBehind = isBehind;
