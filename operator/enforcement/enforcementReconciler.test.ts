@@ -105,6 +105,22 @@ it.each([
   expect([removed.mock.calls.length, record.mock.calls]).toEqual(note ? [1, [[running.get('u'), expect.objectContaining({ note })]]] : [0, []]);
 });
 
+it('what is too large to be cut off, or deleted, loses the label of its region and goes', async () => {
+  const done: unknown[] = [];
+  const full = () => Promise.reject(new KubeError('Http500', 500, 'PATCH /api: etcdserver: request is too large'));
+  const { pass } = stand('app:1', taken, {
+    client: { policySet: () => aPolicySet({ policies: [{ ...euOnly, spec: { ...euOnly.spec, violationAction: 'terminate_connection' } }] }) },
+    regions: { of: async () => 'US' },
+    cutOff: async () => undefined,
+    api: {
+      patch: (_path: string, _type: string, { metadata: { labels } }: { metadata: { labels: object } }) => (Object.values(labels).includes(null) ? Promise.resolve(done.push(labels)) : full()),
+      delete: () => (done.length === 0 ? full() : Promise.resolve(done.push('deleted'))),
+    },
+    now: () => NOON,
+  });
+  expect([await pass(), done]).toEqual([{ receiptId: 'r' }, [{ 'runtime.enc.metanode.io/region': null }, 'deleted']]);
+});
+
 it('what is to be moved is cut off where the API server does not let go of it, as for somebody’s webhook', async () => {
   const patched: object[] = [];
   const patch = (_path: string, _type: string, { metadata }: { metadata: { labels: object; ownerReferences?: object } }) =>

@@ -14,7 +14,7 @@ import type { DecisionBook } from '../ledger/decisionBook.js';
 import type { PassResult, Reconciler } from '../runtime/controller.js';
 import type { EventRecorder } from '../runtime/eventRecorder.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
-import { isKubeError, isOfObject, isUnreadable, withoutValues } from '../../kube/kubeError.js';
+import { isKubeError, isOfObject, isTooLarge, isUnreadable, withoutValues } from '../../kube/kubeError.js';
 import { RESOURCES, type Pod, type ReplicaSet } from '../../kube/kubeObject.js';
 import { whyLeftOut } from '../../kube/largeObjects.js';
 import { isOutline } from '../podCopy.js';
@@ -217,14 +217,14 @@ export class EnforcementReconciler implements Reconciler {
     await this.sources.events.record(pod, { type: action === did.restore ? 'Normal' : 'Warning', reason: action, note, action: 'Enforce' });
   }
 
-  /** What the API server does not let be moved, as for somebody's webhook, is cut off; and what it does not let be cut off, as for a quota, goes. */
+  /** What the API server does not let be moved, as for somebody's webhook, is cut off; and what it does not let be cut off, as for a quota or its size, goes. */
   async #asFarAsNeeded(pod: Pod, judgement: Judgement, step: Action): Promise<Done | undefined> {
     const deed = { ...aboutPod(pod, judgement), ...this.#deedOf(pod, step) };
     const { faults, receipt } = await this.sources.journal.carryOut([deed]);
     if (faults.size === 0) return receipt && { step, what: deed.action, receipt };
     const error = faults.get(deed);
     const isCut = pod.metadata.labels?.[RUNTIME_LABELS.cut] === 'true';
-    if (isCut || !isKubeError(error, 'Forbidden', 'Invalid') || !isOfObject(error)) throw error;
+    if (isCut || !(isKubeError(error, 'Forbidden', 'Invalid') || isTooLarge(error)) || !isOfObject(error)) throw error;
     if (step.do === 'cut') return this.#asFarAsNeeded(pod, judgement, { do: 'stop', why: `it cannot be cut off: ${error.code === 'Invalid' ? withoutValues(error.message) : error.message}` });
     if (step.do !== 'detach') throw error;
     this.#turns.delete(step.controller);
@@ -274,9 +274,12 @@ export class EnforcementReconciler implements Reconciler {
   }
 
   /** With its own grace period, unless it is said otherwise. */
-  async #delete({ metadata: { name, namespace, uid } }: Pod, options: object = {}): Promise<boolean> {
+  async #delete(pod: Pod, options: object = {}): Promise<boolean> {
+    const { name, namespace, uid } = pod.metadata;
+    const remove = () => this.sources.api.delete(RESOURCES.Pod.path(name, namespace), { preconditions: { uid }, ...options });
     try {
-      await this.sources.api.delete(RESOURCES.Pod.path(name, namespace), { preconditions: { uid }, ...options });
+      // Its kubelet may have filled it, with texts of the tenant's, to the last byte that etcd stores: this label takes more than the time of its deletion.
+      await remove().catch((error: unknown) => (isTooLarge(error) ? this.#patch(pod, { labels: { [RUNTIME_LABELS.region]: null } }).then(remove) : Promise.reject(error)));
       return true;
     } catch (error) {
       if (isKubeError(error, 'NotFound', 'Conflict')) return false;
