@@ -12,6 +12,8 @@ const MOST_WITHOUT_CHANGE = 1_000;
 
 export const setStepShape: Shape<SetStep> = object({ header: blockHeaderShape, certificate: certificateShape, set: validatorSetShape });
 
+export const changesNothing = ({ header }: SetStep): boolean => header.validatorsHash === header.nextValidatorsHash;
+
 export type StepVerdict = { ok: true; set: ValidatorSet } | { ok: false; message: string };
 
 /** The set that signs the height after the step's header, when `before`, which must be trusted, has certified that. */
@@ -29,7 +31,7 @@ export function takeStep(chainId: string, before: ValidatorSet, { header, certif
  */
 export function followSteps(chainId: string, trusted: ValidatorSet, steps: readonly SetStep[]): { sets: { since: number; set: ValidatorSet }[]; fault?: string } {
   const sets = [{ since: 0, set: trusted }];
-  const idle = steps.filter(({ header }) => header.validatorsHash === header.nextValidatorsHash).length;
+  const idle = steps.filter(changesNothing).length;
   if (idle > MOST_WITHOUT_CHANGE) return { sets, fault: `${idle} steps change nothing` };
   let hash: string | undefined;
   for (const step of steps) {

@@ -1,7 +1,7 @@
 // Answers one review: parse → gather facts → decide → record with f+1 validators → answer. Whatever goes wrong on the way refuses.
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ChainError } from '../chain/client/chainError.js';
+import { ChainError, reasonCodeOf } from '../chain/client/chainError.js';
 import type { ChainClient } from '../chain/client/types.js';
 import { KubeError } from '../kube/kubeError.js';
 import { evaluate } from '../policy/evaluate.js';
@@ -129,7 +129,7 @@ function failure(error: unknown): Answered {
       error.code === 'NotStarted'
         ? 'this webhook has just started and has not read the policies in force yet; try again in a moment'
         : `the validators could not be asked: ${error.message}; try again when they answer`;
-    return { answer: refusing(503, `refused, because ${why}`), decision: 'failed', code: (error.code === 'Refused' && refusal?.code) || error.code, detail: error.message };
+    return { answer: refusing(503, `refused, because ${why}`), decision: 'failed', code: reasonCodeOf(error), detail: error.message };
   }
   if (error instanceof NameNotKept) return { answer: refusing(503, `refused, because ${error.message}`), decision: 'failed', code: 'NameNotKept', detail: String(error.cause) };
   if (error instanceof KubeError && !['BadRequest', 'NotFound'].includes(error.code)) {

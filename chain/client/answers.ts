@@ -86,7 +86,9 @@ const acknowledgement: Shape<Acknowledgement> = object(
   { transactionId: hex(32), validator: integer(0, 999), height: integer(), signature: hex(64) },
   { batch: batchPlaceShape },
 );
-const refusal = object({ transactionId: text(0, 128), code: text(1, 64), message: text(0, 8_192) }, { field: text(0, 1_024) });
+/** Validators cut theirs to these. */
+export const REFUSAL_BYTES = { message: 8_192, field: 1_024 };
+const refusal = object({ transactionId: text(0, 128), code: text(1, 64), message: text(0, REFUSAL_BYTES.message) }, { field: text(0, REFUSAL_BYTES.field) });
 export const submissionAnswer: Shape<SubmissionAnswer> = open(
   object({ acknowledgements: array(acknowledgement, 0, 500), refusals: array(refusal, 0, 500) }),
   ['acknowledgements', 'refusals'],

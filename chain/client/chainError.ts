@@ -21,9 +21,11 @@ export type ChainErrorCode =
   | 'BadKeyFile'
   | 'BadConfiguration';
 
+export type Refusal = { code: string; message: string; field?: string };
+
 export interface ChainErrorDetails {
   /** What most of those said that refused. */
-  refusal?: { code: string; message: string; field?: string };
+  refusal?: Refusal;
   /** Id of a transaction that some validators have stored, too few, or may have: it may be executed all the same. */
   stored?: string;
   /** Endpoints that did not answer, or not with anything usable, and why. */
@@ -41,3 +43,6 @@ export class ChainError extends Error {
     super(message, options);
   }
 }
+
+/** The validators' own code where more than f refused; that of fewer may be made up. */
+export const reasonCodeOf = ({ code, details }: ChainError): string => (code === 'Refused' && details.refusal?.code) || code;

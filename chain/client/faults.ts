@@ -39,7 +39,7 @@ function kindOf(error: unknown): FaultKind {
   return error instanceof TransportError ? 'unreachable' : 'unverified';
 }
 
-const ABSENT: readonly FaultKind[] = ['gone', 'missing'];
+export const ABSENT: readonly FaultKind[] = ['gone', 'missing'];
 
 interface Asked {
   /** Answers that were needed. */

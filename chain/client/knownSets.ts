@@ -1,5 +1,5 @@
 // The validator sets a client knows, from a trusted genesis on: each later one by a step that the set before it certified (ADR 6).
-import { takeStep } from '../../receipts/setSteps.js';
+import { changesNothing, takeStep } from '../../receipts/setSteps.js';
 import type { BlockHeader, SetStep, ValidatorSet } from '../../receipts/types.js';
 import { validatorsHash } from '../../receipts/validatorSet.js';
 import { ChainError } from './chainError.js';
@@ -97,4 +97,4 @@ export class KnownSets {
 }
 
 /** Any header would do for a step that changes nothing: one validator could go on showing new ones for ever. */
-const leadsOn = ({ header: { height, validatorsHash: from, nextValidatorsHash: to } }: SetStep, { since, hash }: KnownSet): boolean => height >= since && from === hash && from !== to;
+const leadsOn = (step: SetStep, { since, hash }: KnownSet): boolean => step.header.height >= since && step.header.validatorsHash === hash && !changesNothing(step);

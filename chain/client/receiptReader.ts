@@ -1,6 +1,6 @@
 // Fetches receipts and verifies each against the known validators before it is returned.
 import { Gate } from '../../api/gate.js';
-import { followSteps, tookAll } from '../../receipts/setSteps.js';
+import { changesNothing, followSteps, tookAll } from '../../receipts/setSteps.js';
 import type { ReceiptBundle, SetStep } from '../../receipts/types.js';
 import { verifyReceipt, type VerifiedReceipt } from '../../receipts/verify/verifyReceipt.js';
 import type { Genesis } from '../types.js';
@@ -100,6 +100,6 @@ export class ReceiptReader {
 
 /** Any header would do for one, and each costs the check of a certificate: a thousand in each of five receipts took ten seconds. The bundle's shape is not checked yet. */
 function withoutIdleSteps(bundle: ReceiptBundle): ReceiptBundle {
-  const changes = (step: SetStep | null): boolean => !step?.header || step.header.validatorsHash !== step.header.nextValidatorsHash;
+  const changes = (step: SetStep | null): boolean => !step?.header || !changesNothing(step);
   return Array.isArray(bundle?.steps) ? { ...bundle, steps: bundle.steps.filter(changes) } : bundle;
 }

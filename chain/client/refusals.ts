@@ -1,8 +1,6 @@
 // Why validators refuse a transaction: which reasons pass, and which of several is believed.
-import { ChainError } from './chainError.js';
+import { ChainError, type Refusal } from './chainError.js';
 import { mostCommon } from './mostCommon.js';
-
-export type Refusal = { code: string; message: string; field?: string };
 
 /** Refusals that pass by themselves: the validator has yet to see the block that the verdict rests on, or its pool to shrink. */
 export const PASSING: ReadonlySet<string> = new Set(['UnknownPolicyHeight', 'TooFarAhead', 'MempoolFull', 'MempoolSenderFull', 'UnknownSender']);

@@ -7,6 +7,7 @@ import { toHex } from '../../crypto/encoding.js';
 import { sha256Hex } from '../../crypto/hash.js';
 import { cutText } from '../../receipts/write/buildStatement.js';
 import { makeBatch } from '../batchSignature.js';
+import { REFUSAL_BYTES } from '../client/answers.js';
 import { acknowledgementMessage, acknowledgementsMessage } from '../signedMessages.js';
 import { isPatient, isUnhurried, podLetIn, podPlaced } from '../patience.js';
 import { checkTransaction } from '../ledger/checkTransaction.js';
@@ -222,7 +223,7 @@ function notAValidator(transactionId: string): Refusal {
 
 /** Both can quote a name of the sender's, and clients take no longer ones. */
 function refusal(id: string, { code, message, field }: LedgerError): Refusal {
-  return { transactionId: id, code, message: cutText(message, 8_192), ...(field === undefined ? {} : { field: cutText(field, 1_024) }) };
+  return { transactionId: id, code, message: cutText(message, REFUSAL_BYTES.message), ...(field === undefined ? {} : { field: cutText(field, REFUSAL_BYTES.field) }) };
 }
 
 /** Its id where it has one, else the hash of what was sent. */
