@@ -82,6 +82,17 @@ describe('who serves a service', () => {
     expect(types.slice(0, 3)).toEqual(['endpoint.put', 'endpoint.beat', 'endpoint.remove']);
   });
 
+  it('waits for no more than 256 that a tenant adds, whose turn it shares', async () => {
+    const many = Array.from({ length: 300 }, (_, port) => ({ ...endpoint(9), serviceId: `crowd/s${port % 10}`, endpointUrl: `http://10.0.0.9:${port + 1}` }));
+    wanted = [...many, endpoint(1)];
+    const submit = vi.spyOn(client, 'submit');
+    start();
+    const types = () => submit.mock.calls.map(([type]) => type);
+    await soon(() => expect(types()).toContain('endpoint.beat'));
+    expect(types().indexOf('endpoint.beat')).toBe(256);
+    expect(submit.mock.calls.slice(0, 256).map(([, payload]) => payload)).toContainEqual(expect.objectContaining({ serviceId: SERVICE }));
+  });
+
   it('keeps its place while it is not ready, without calls and at no cost', async () => {
     start();
     await soon(() => expect(served()).toHaveLength(2));

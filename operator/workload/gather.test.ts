@@ -26,9 +26,11 @@ it.each([
 });
 
 it.each([
-  ['refuse', 'elsewhere'],
-  ['allow', 'shop'],
-])('%s for limits that a LimitRange of namespace %s gives', async (decision, namespace) => {
+  ['refuse', 'elsewhere', 1],
+  ['allow', 'shop', 1],
+  // More than the webhooks read.
+  ['refuse', 'shop', 4_000],
+])('%s for limits that LimitRanges of namespace %s give, %i of them', async (decision, namespace, count) => {
   const object = sample('Workload');
   object.metadata.namespace = 'shop';
   object.spec.template.spec = { containers: [{ name: 'main', image: 'demo:1' }] };
@@ -37,7 +39,7 @@ it.each([
   const sources = {
     client: { getState: async () => ({ value: undefined }), policySet: () => aPolicySet({ policies }) },
     namespaces: { get: () => ({ metadata: { labels: { [LABELS.enforced]: 'true' } } }) },
-    limitRanges: { byIndex: (asked: string) => (asked === namespace ? [{ spec: { limits: [{ type: 'Container', default: { memory: '1Gi' } }] } }] : []) },
+    limitRanges: { byIndex: (asked: string) => (asked === namespace ? Array(count).fill({ spec: { limits: [{ type: 'Container', default: { memory: '1Gi' } }] } }) : []) },
     deployments: none, jobs: none, pods: none, decisions: { of: () => [] }, applied: new AppliedChildren(), now: () => 0,
   } as unknown as WorkloadSources;
   expect((await gather(sources, object, () => undefined)).preview).toMatchObject({ decision });

@@ -133,6 +133,28 @@ it.each([
   expect(readFileSync(path.join(set.directory, 'relay', 'node.log'), 'utf8')).toContain(why);
 });
 
+it('is in sync in the end although the only one that answered at its start told too great a height', async () => {
+  let areSilent = true;
+  const sources = [0, 1, 2].map((index) =>
+    createServer((request, response) => {
+      if (index > 0 && areSilent) return void response.destroy();
+      if (index > 0 || request.url !== '/v1/status') return passOn(set.endpoint(index), request, response);
+      void set.status(0).then((told) => response.writeHead(200, { 'content-type': 'application/json' }).end(JSON.stringify({ ...told, height: told.height + 500 })));
+    }),
+  );
+  onTestFinished(() => sources.forEach((source) => source.close().closeAllConnections()));
+  for (const source of sources) await new Promise<void>((resolve) => source.listen(0, '127.0.0.1', resolve));
+  await stopRelay();
+  relay = startRelay(...sources.map((source) => `http://127.0.0.1:${(source.address() as { port: number }).port}`));
+  await reached((await (await report(direct, 'misled')).finalised()).height);
+  expect(await status()).toMatchObject({ syncing: true });
+  areSilent = false;
+  await until('the relay to be in sync', async () => !(await status()).syncing);
+  await stopRelay();
+  relay = startRelay(set.endpoint(1), set.endpoint(2));
+  await until('the relay to follow', async () => !(await status()).syncing);
+});
+
 it('follows another when the one that it follows dies, and goes on where it was after a restart', async () => {
   await set.kill('SIGKILL', 1);
   const { height } = await (await report(direct, 'after')).finalised();
