@@ -79,6 +79,11 @@ describe('reportOf', () => {
     );
     expect(reportOf(odd)).toEqual({ name: 'eu-1', ready: true, labels: { type: 'kwok' }, taints: [{ key: 'k', value: 'v', effect: 'NoExecute' }] });
   });
+  it('keeps the cordon and the taints that keep pods away, where a node has more than the ledger takes', () => {
+    const soft = Array.from({ length: 64 }, (_, index) => ({ key: `soft-${index}`, effect: 'PreferNoSchedule' }));
+    const { taints } = reportOf(node('True', {}, { unschedulable: true, taints: [...soft, { key: 'keep-out', effect: 'NoSchedule' }] }));
+    expect(taints.map(({ key }) => key)).toEqual(['node.kubernetes.io/unschedulable', 'keep-out', ...soft.slice(0, 62).map(({ key }) => key)]);
+  });
   it('says not ready of a node that is being deleted', () => {
     const leaving = node('True');
     leaving.metadata.deletionTimestamp = 'now';

@@ -36,6 +36,10 @@ const isCordoned = (taints: readonly { key: string }[]) => taints.some(({ key })
 const taintsOf = ({ spec: { taints = [], unschedulable = false } = {} }: Node): Taint[] =>
   !unschedulable || isCordoned(taints) ? taints : [...taints, CORDONED];
 
+/** Where there are too many, those are kept that keep pods away. */
+const rankOf = (taint: Taint): number => (isCordoned([taint]) ? 0 : taint.effect === 'PreferNoSchedule' ? 2 : 1);
+const keptTaints = (taints: Taint[]): Taint[] => (taints.length <= MAX_TAINTS ? taints : taints.toSorted((a, b) => rankOf(a) - rankOf(b)).slice(0, MAX_TAINTS));
+
 /** The node is not ready any more, or is being drained: no pod is to be placed there from now on. */
 export const closes = (record: NodeRecord, { ready, taints }: NodeReport): boolean => (record.ready && !ready) || (!isCordoned(record.taints) && isCordoned(taints));
 
@@ -55,10 +59,7 @@ export function reportOf(node: Node, devices?: readonly string[]): NodeReport {
     name: metadata.name,
     ready: metadata.deletionTimestamp === undefined && status?.conditions?.find(({ type }) => type === 'Ready')?.status === 'True',
     labels: Object.fromEntries(labels.toSorted(firstKept).slice(0, MAX_LABELS)),
-    taints: taintsOf(node)
-      .filter(({ effect }) => EFFECTS.includes(effect))
-      .slice(0, MAX_TAINTS)
-      .map(({ key, value, effect }) => ({ key, ...(value === undefined ? {} : { value }), effect })),
+    taints: keptTaints(taintsOf(node).filter(({ effect }) => EFFECTS.includes(effect))).map(({ key, value, effect }) => ({ key, ...(value === undefined ? {} : { value }), effect })),
     ...(allocatable ? { allocatable } : {}),
   };
 }

@@ -8,7 +8,7 @@ import type { KubeApi } from '../../kube/kubeApi.js';
 import { isKubeError, isTooLong } from '../../kube/kubeError.js';
 import { RESOURCES, type KubeObject, type Pod, type ResourceType } from '../../kube/kubeObject.js';
 import type { ClaimUsers } from './claimUsers.js';
-import { CLASS_ANNOTATION, classNameOf, isReachedFrom, NO_PROVISIONER, nodesWithAll, shareOut, termsOfVolume, volumesFor, withinBounds, type Claim, type Given, type PersistentVolume, type Taken } from './readyVolumes.js';
+import { CLASS_ANNOTATION, classNameOf, forLedger, isReachedFrom, NO_PROVISIONER, nodesWithAll, shareOut, termsOfVolume, volumesFor, type Claim, type Given, type PersistentVolume, type Taken } from './readyVolumes.js';
 import { nodesWithCapacity, type Published } from './storageCapacity.js';
 import { VolumePending, volumesOf } from './volumePending.js';
 
@@ -136,8 +136,9 @@ export async function volumeNodes(api: Pick<KubeApi, 'get'>, pod: Pod, taken: Ta
     else unchosen.push(claim);
   }
   if (unchosen.length > 0) found.push(...(await readyNodes(api, unchosen, taken)));
+  const volumes = forLedger(found);
   users?.take(all, pod);
-  return [...new Map(found.filter(({ length }) => length > 0).map(withinBounds).map((terms) => [JSON.stringify(terms), terms])).values()];
+  return volumes;
 }
 
 const outOfReach = ({ metadata }: Claim, node: string) => new VolumePending(`the volume of PersistentVolumeClaim ${metadata.name} cannot be used on node ${node}`);

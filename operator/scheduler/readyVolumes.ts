@@ -8,12 +8,16 @@ import { LARGEST_QUANTITY, parseQuantity, QuantityError } from '../../policy/pod
 import type { NodeTerms } from '../../policy/types.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
 import { RESOURCES, type KubeObject } from '../../kube/kubeObject.js';
+import { VolumePending } from './volumePending.js';
 
 /** Of StorageClasses for which nobody makes volumes. */
 export const NO_PROVISIONER = 'kubernetes.io/no-provisioner';
 /** What the ledger takes of one volume. */
 const MOST_TERMS = 16;
 const MOST_VALUES = 128;
+const MOST_EXPRESSIONS = 64;
+/** And of one pod. */
+const MOST_VOLUMES = 32;
 
 interface Offered {
   storageClassName?: string;
@@ -133,8 +137,19 @@ function joined(terms: readonly Term[]): NodeTerms {
 }
 
 /** The same nodes in terms that the ledger takes; fewer where there are too many. */
-export const withinBounds = (terms: NodeTerms): NodeTerms =>
+const withinBounds = (terms: NodeTerms): NodeTerms =>
   terms.length > MOST_TERMS || terms.some((term) => (listOf(term)?.values?.length ?? 0) > MOST_VALUES) ? joined(placesIn(terms)) : terms;
+
+const isTooLong = ({ matchExpressions = [] }: Term): boolean => matchExpressions.length > MOST_EXPRESSIONS || matchExpressions.some(({ values = [] }) => values.length > MOST_VALUES);
+
+/** The nodes of a pod's volumes as the ledger takes them: each set once, and none that has all nodes. Throws VolumePending. */
+export function forLedger(found: readonly NodeTerms[]): NodeTerms[] {
+  const distinct = [...new Map(found.filter(({ length }) => length > 0).map(withinBounds).map((terms) => [JSON.stringify(terms), terms])).values()];
+  if (distinct.length > MOST_VOLUMES) throw new VolumePending(`the pod's volumes have ${distinct.length} different node affinities, of which placement takes at most ${MOST_VOLUMES}; put its data on fewer volumes`);
+  if (distinct.flat().some(isTooLong))
+    throw new VolumePending(`the node affinity of one of the pod's volumes has a term with more than ${MOST_EXPRESSIONS} expressions, or with more than ${MOST_VALUES} values in one; give those nodes a label of their own, and name that`);
+  return distinct;
+}
 
 /** Nodes that reach a volume for each of the claims, which are of one StorageClass: empty when every node does, undefined when none does. */
 export function nodesWithAll(claims: readonly Claim[], volumes: readonly PersistentVolume[], taken: Taken): NodeTerms | undefined {

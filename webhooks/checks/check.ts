@@ -52,7 +52,13 @@ const MAX_USER_BYTES = 1_024;
 type Given = Pick<AdmissionFacts, 'object'> & Partial<AdmissionFacts>;
 
 /** Validators refuse a longer one, and where nobody is held up the request would pass without a receipt. */
-const short = (violation: Violation): Violation => ({ ...violation, name: cutText(violation.name, MAX_NAME_BYTES), message: cutText(violation.message, MAX_SENTENCE_BYTES), cure: cutText(violation.cure, MAX_SENTENCE_BYTES) });
+const short = ({ name, regulation, message, cure, ...rest }: Violation): Violation => ({
+  ...rest,
+  name: cutText(name, MAX_NAME_BYTES),
+  regulation: cutText(regulation, MAX_NAME_BYTES),
+  message: cutText(message, MAX_SENTENCE_BYTES),
+  cure: cutText(cure, MAX_SENTENCE_BYTES),
+});
 
 function limited(all: AdmissionFacts['guards']): AdmissionFacts['guards'] {
   const guards = all.map(short);
@@ -74,6 +80,8 @@ export function factsOf(request: AdmissionRequest, context: CheckContext, given:
     data: null,
     pod: null,
     ...given,
+    // That of a proxy has a scheme and a port, too.
+    object: { ...given.object, name: cutText(given.object.name, MAX_NAME_BYTES) },
     guards: limited(given.guards ?? []),
   };
 }
