@@ -60,6 +60,7 @@ describe('decide', () => {
     ['hurries one that takes its time and may not run', step(goes(1e9), 'cut'), { do: 'stop' }],
     ['lets one that may run take its time', step(goes(1e9), 'none'), { do: 'nothing' }],
     ['cuts off what is being moved without end', step(movedFor(MOVED_WITHIN_MS), 'migrate'), { do: 'cut' }],
+    ['looks before its time is over whether its ReplicaSet still wants another', step(movedFor(1_000), 'migrate'), { do: 'nothing', againMs: 30_000 }],
     ['looks again at what is being moved', step(movedFor(MOVED_WITHIN_MS - 1_000), 'migrate'), { do: 'nothing', againMs: 1_000 }],
     ['takes no time to come for a beginning', step(movedFor(-MOVED_WITHIN_MS), 'migrate'), { do: 'cut' }],
     ['lets go on what a leader with another clock began', step(movedFor(-1_000), 'migrate'), { do: 'nothing' }],

@@ -18,7 +18,7 @@ export const BESIDE_ANNOTATION = 'runtime.enc.metanode.io/beside';
 const MOVED_AT_ONCE = { share: 0.25, most: 16 };
 /** So long the pod that is to take its place has to be ready; then what the old one may not do ends anyway. */
 export const MOVED_WITHIN_MS = 5 * 60_000;
-/** So often one that waits for another of its ReplicaSet looks whether its turn has come. */
+/** So often one that waits looks whether its turn has come, or its ReplicaSet wants fewer, of which no pod need tell. */
 const NEXT_TURN_MS = 30_000;
 /** What has to go has no longer than this, whatever it asks for itself: Kubernetes' own default. */
 export const STOP_WITHIN_S = 30;
@@ -102,7 +102,7 @@ function unreplaced(seen: Seen, own: readonly Pod[]): Step {
   if (judgement.remedy === 'migrate' && isInTheWay(pod, own)) return { do: 'stop', why: 'it is cut off, and the pod in its place must be away from it' };
   if (judgement.remedy === 'cut' || (isViolating(judgement) && isLate(pod, now))) return cut(seen);
   const lasts = now - sinceOf(pod);
-  return { do: 'nothing', why: 'waiting until the pod in its place is placed and ready', ...(lasts < MOVED_WITHIN_MS ? { againMs: MOVED_WITHIN_MS - lasts } : {}) };
+  return { do: 'nothing', why: 'waiting until the pod in its place is placed and ready', ...(lasts < MOVED_WITHIN_MS ? { againMs: Math.min(NEXT_TURN_MS, MOVED_WITHIN_MS - lasts) } : {}) };
 }
 
 /** Kubernetes takes no more bytes of annotations: whoever fills them would keep his pod from being moved. */

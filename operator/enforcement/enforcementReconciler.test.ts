@@ -1,5 +1,5 @@
 // Whoever looks after a pod is told what was done to it, whatever becomes of the receipt.
-import { expect, it, vi } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { LABELS, RUNTIME_LABELS } from '../../api/labels.js';
 import { ChainError } from '../../chain/client/chainError.js';
 import { payloadShapes } from '../../chain/ledger/payloadShapes.js';
@@ -141,8 +141,35 @@ it('what is to be moved is cut off where the API server does not let go of it, a
   await expect(pass()).rejects.toThrow('denied the request');
 });
 
-it('a move that takes too long ends in a cut, although the ReplicaSet was made unreadable', async () => {
-  const get = () => Promise.reject(new KubeError('Http500', 500, 'json: error calling MarshalJSON for type *v1.FieldsV1'));
+it.each([
+  ['is removed, if it was to be cut off', {}],
+  ['is removed, if it was to be moved', { labels: { 'pod-template-hash': 'h' }, ownerReferences: [{ apiVersion: 'apps/v1', kind: 'ReplicaSet', name: 'shop', uid: 'rs', controller: true }] }],
+])('a pod that others write without pause, so that no patch gets through, %s', async (_, metadata) => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const { pod, running, pass, record } = stand('app:1', taken, {
+    client: { policySet: () => aPolicySet({ policies: [euOnly] }) },
+    regions: { of: async () => 'US' },
+    api: { patch: () => new Promise(() => undefined), delete: async () => undefined },
+    cutOff: async () => undefined,
+    now: () => NOON,
+  });
+  Object.assign(pod.metadata, metadata);
+  const passing = pass();
+  for (let version = 1; version < 20; version++) {
+    await vi.advanceTimersByTimeAsync(300);
+    running.put({ ...pod, metadata: { ...pod.metadata, resourceVersion: String(version) } });
+  }
+  expect(await passing).toEqual({ receiptId: 'r' });
+  expect(record.mock.calls).toEqual([[pod, expect.objectContaining({ reason: 'Stopped', note: expect.stringContaining('it cannot be cut off: others have written it') as string })]]);
+});
+
+it.each([
+  ['the ReplicaSet was made unreadable', new KubeError('Http500', 500, 'json: error calling MarshalJSON for type *v1.FieldsV1')],
+  ['its owner was given a name that cannot be asked for', new KubeError('BadRequest', 400, `invalid resource name "a%b": may not contain '%'`)],
+  ['its ReplicaSet does not come', new KubeError('Unreachable', 0, 'no answer within 30 s')],
+])('a move that takes too long ends in a cut, although %s', async (_, error) => {
+  const get = () => Promise.reject(error);
   const { pod, pass, record } = stand('app:1', taken, {
     client: { policySet: () => aPolicySet({ policies: [euOnly] }) },
     regions: { of: async () => 'US' },

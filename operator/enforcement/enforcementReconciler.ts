@@ -14,7 +14,7 @@ import type { DecisionBook } from '../ledger/decisionBook.js';
 import type { PassResult, Reconciler } from '../runtime/controller.js';
 import type { EventRecorder } from '../runtime/eventRecorder.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
-import { isKubeError, isOfObject, isTooLarge, isUnreadable, withoutValues } from '../../kube/kubeError.js';
+import { isKubeError, isOfObject, isTooLarge, withoutValues, type KubeError } from '../../kube/kubeError.js';
 import { RESOURCES, type Pod, type ReplicaSet } from '../../kube/kubeObject.js';
 import { whyLeftOut } from '../../kube/largeObjects.js';
 import { isOutline } from '../podCopy.js';
@@ -27,6 +27,7 @@ import { judge, type Judgement, type RunningPod } from './judge.js';
 import type { NetworkPolicy } from './networkPolicies.js';
 import type { NodeRegions } from './nodeRegions.js';
 import { openedBy } from './openedBy.js';
+import { Overtakings } from './overtakings.js';
 import { ownLabels, placeLabels, withLabels } from './podLabels.js';
 import type { RunningPods } from './runningPods.js';
 
@@ -81,8 +82,11 @@ export class EnforcementReconciler implements Reconciler {
   readonly #suspects = new Map<string, number>();
   /** By ReplicaSet, the pod whose move began last: all of them are judged at once when a policy changes, and would go when the first new one is ready. */
   readonly #turns = boundedCache<string>(10_000, { ttl: TOLD_WITHIN_MS });
+  readonly #overtakings: Overtakings;
 
-  constructor(private readonly sources: EnforcementSources) {}
+  constructor(private readonly sources: EnforcementSources) {
+    this.#overtakings = new Overtakings(sources.running);
+  }
 
   async reconcile(uid: string): Promise<PassResult> {
     const { running, client, namespaceLabels } = this.sources;
@@ -154,7 +158,7 @@ export class EnforcementReconciler implements Reconciler {
     return step;
   }
 
-  /** How many pods the ReplicaSet wants that this one is being moved from; undefined of any other pod, and where its owner has made it unreadable. */
+  /** How many pods the ReplicaSet wants that this one is being moved from; undefined of any other pod, and where that cannot be told: the pod's owner writes both the name and what it names, and must not keep a pass from its end. */
   async #wantedInPlaceOf({ metadata: { namespace, labels, ownerReferences } }: Pod): Promise<number | undefined> {
     const owner = ownerReferences?.find(({ uid }) => uid === labels?.[RUNTIME_LABELS.moving]);
     if (!owner) return undefined;
@@ -162,9 +166,7 @@ export class EnforcementReconciler implements Reconciler {
       const { metadata, spec } = await this.sources.api.get<ReplicaSet>(RESOURCES.ReplicaSet.path(owner.name, namespace));
       return metadata.uid === owner.uid ? spec.replicas : 0;
     } catch (error) {
-      if (isKubeError(error, 'NotFound')) return 0;
-      if (isUnreadable(error)) return undefined;
-      throw error;
+      return isKubeError(error, 'NotFound') ? 0 : undefined;
     }
   }
 
@@ -217,14 +219,14 @@ export class EnforcementReconciler implements Reconciler {
     await this.sources.events.record(pod, { type: action === did.restore ? 'Normal' : 'Warning', reason: action, note, action: 'Enforce' });
   }
 
-  /** What the API server does not let be moved, as for somebody's webhook, is cut off; and what it does not let be cut off, as for a quota or its size, goes. */
+  /** What the API server does not let be moved, as for somebody's webhook, is cut off; and what it does not let be cut off, as for a quota, its size or others' writes, goes. */
   async #asFarAsNeeded(pod: Pod, judgement: Judgement, step: Action): Promise<Done | undefined> {
     const deed = { ...aboutPod(pod, judgement), ...this.#deedOf(pod, step) };
     const { faults, receipt } = await this.sources.journal.carryOut([deed]);
     if (faults.size === 0) return receipt && { step, what: deed.action, receipt };
     const error = faults.get(deed);
     const isCut = pod.metadata.labels?.[RUNTIME_LABELS.cut] === 'true';
-    if (isCut || !(isKubeError(error, 'Forbidden', 'Invalid') || isTooLarge(error)) || !isOfObject(error)) throw error;
+    if (isCut || !isHindrance(error)) throw error;
     if (step.do === 'cut') return this.#asFarAsNeeded(pod, judgement, { do: 'stop', why: `it cannot be cut off: ${error.code === 'Invalid' ? withoutValues(error.message) : error.message}` });
     if (step.do !== 'detach') throw error;
     this.#turns.delete(step.controller);
@@ -247,13 +249,14 @@ export class EnforcementReconciler implements Reconciler {
         // Its ReplicaSet would take its name off the pod, which then outlived it and held up the deletion of its Workload.
         const ownerReferences = pod.metadata.ownerReferences?.map(({ apiVersion, kind, name: owner, uid }) => ({ apiVersion, kind, name: owner, uid }));
         const action = `let go of pod ${name}, which runs on until the one that its ReplicaSet makes is placed on an allowed node and ready`;
-        return { action, ...labelling(labels, { ownerReferences, annotations: step.annotations }) };
+        const { trace, do: label } = labelling(labels, { ownerReferences, annotations: step.annotations });
+        return { action, trace, do: () => this.#overtakings.during(uid, RUNTIME_LABELS.moving, label()) };
       }
       case 'removeMoved':
         return removing(step.replacedBy ? `pod ${step.replacedBy.metadata.name} serves on ${step.replacedBy.spec.nodeName}` : 'its ReplicaSet wants no other in its place');
       case 'cut': {
         const { trace, do: label } = labelling({ [RUNTIME_LABELS.cut]: 'true' });
-        return { action: `cut all connections of pod ${name} by NetworkPolicy`, trace, do: () => this.sources.cutOff(namespace).then(label) };
+        return { action: `cut all connections of pod ${name} by NetworkPolicy`, trace, do: () => this.sources.cutOff(namespace).then(() => this.#overtakings.during(uid, RUNTIME_LABELS.cut, label())) };
       }
       case 'restore':
         return { action: `let pod ${name} have connections again`, ...labelling({ [RUNTIME_LABELS.cut]: null }) };
@@ -298,6 +301,9 @@ export class EnforcementReconciler implements Reconciler {
     return { quiet };
   }
 }
+
+/** Of this pod or its namespace: to ask again would not help. */
+const isHindrance = (error: unknown): error is KubeError => isKubeError(error, 'Overtaken') || isTooLarge(error) || (isKubeError(error, 'Forbidden', 'Invalid') && isOfObject(error));
 
 const asksForNode = (set: PolicySet, facts: AdmissionFacts): boolean => compilePolicySet(set).asksForNode(facts.data!) || attestationDemand(set, facts) !== undefined;
 
