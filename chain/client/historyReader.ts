@@ -3,7 +3,7 @@ import type { Statement } from '../../receipts/types.js';
 import type { HistoryRange } from '../../receipts/verify/verifyHistory.js';
 import { verifyPart, type ProvedAnswer } from '../../receipts/verify/verifySavedHistory.js';
 import { historyAnswer } from './answers.js';
-import type { Validators } from './askValidators.js';
+import type { Question, Validators } from './askValidators.js';
 import { BehindError } from './faults.js';
 import { unverified, type HeaderChain } from './headerChain.js';
 import type { ProvedHistory } from './types.js';
@@ -15,6 +15,9 @@ interface Part {
   end: number;
 }
 
+/** A validator that ends an answer early has ten or six times as much in it, unless the next block alone has. */
+const isScant = ({ statements }: ProvedAnswer): boolean => statements.length < 1_000 && statements.reduce((sum, { length }) => sum + length, 0) < 2 ** 20;
+
 export class HistoryReader {
   constructor(
     private readonly validators: Validators,
@@ -24,7 +27,10 @@ export class HistoryReader {
   /** Oldest first. One validator's answer is enough, for it is proved to leave nothing out; long ranges take several. Throws ChainError. */
   async read(range: HistoryRange, timeoutMs: number): Promise<ProvedHistory> {
     const parts: Part[] = [];
-    for (let { from } = range; from <= range.to; from = parts.at(-1)!.end + 1) parts.push(await this.#part({ ...range, from }, timeoutMs));
+    for (let { from } = range; from <= range.to; from = parts.at(-1)!.end + 1) {
+      const question = this.#question({ ...range, from }, timeoutMs);
+      parts.push(await (parts.length > 0 && isScant(parts.at(-1)!.answer) ? this.#longest(question) : this.validators.ask(question)));
+    }
     const { chainId, sets } = this.chain;
     return {
       statements: parts.flatMap(({ statements }) => statements),
@@ -32,10 +38,16 @@ export class HistoryReader {
     };
   }
 
-  #part(range: HistoryRange, timeoutMs: number): Promise<Part> {
+  /** Of so many that one is honest: another could dole a history out block by block, each with the hashes of all that follow. */
+  async #longest(question: Question<Part>): Promise<Part> {
+    const parts = await this.validators.askSeveral(question, this.validators.enough);
+    return parts.reduce((best, part) => (part.end > best.end ? part : best));
+  }
+
+  #question(range: HistoryRange, timeoutMs: number): Question<Part> {
     const floor = Math.max(range.to, this.chain.started ? this.chain.head.height : 0);
     const query = new URLSearchParams({ scope: range.scope, from: String(range.from), to: String(range.to) });
-    return this.validators.ask({
+    return {
       path: `/v1/history?${query.toString()}`,
       isLarge: true,
       timeoutMs,
@@ -46,8 +58,12 @@ export class HistoryReader {
         if (answer.header.height < floor) throw new BehindError(`at height ${answer.header.height}, ${floor} is needed`);
         const verdict = verifyPart(answer, range);
         if (!verdict.ok) throw unverified(verdict.message);
-        return { answer, statements: verdict.statements, end: verdict.end };
+        const { statements, shown, end } = verdict;
+        const heights = shown.map(({ predicate }) => predicate.blockHeight);
+        // It is saved as it came, for an auditor who is to see no others.
+        if (heights[1]! < range.from || heights.at(-2)! > end) throw unverified(`more receipts of ${range.scope} are shown than those of blocks ${range.from} to ${end} and one on either side`);
+        return { answer, statements, end };
       },
-    });
+    };
   }
 }

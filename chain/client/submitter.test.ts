@@ -113,6 +113,12 @@ describe('submission', () => {
     );
   });
 
+  it('names what nobody acknowledged: who answered otherwise may have stored it', async () => {
+    const client = await network.startedClient({ endpoints: [network.validators[0]!.url] });
+    network.validators[0]!.tamper = (answer, where) => (where === '/v1/transactions' ? { acknowledgements: [], refusals: [] } : answer);
+    await expect(client.submit('reconcile.report', report, { untilFinal: true })).rejects.toMatchObject({ code: 'Unreachable', details: { stored: expect.stringMatching(/^[0-9a-f]{64}$/) as string } });
+  });
+
   it('needs no more than are configured for whoever waits for the certified result, as a party that reaches its own validator alone', async () => {
     const client = await network.startedClient({ endpoints: [network.validators[0]!.url] });
     await expect(client.submit('reconcile.report', report)).rejects.toThrow(code('Unreachable', /acknowledged by 1 validators, 2 are needed/));

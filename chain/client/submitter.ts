@@ -199,6 +199,6 @@ function failure(type: string, id: string, { acknowledged, needed, refusals, sil
   return new ChainError(
     'Unreachable',
     `${type} was acknowledged by ${acknowledged} validators, ${needed} are needed; without a usable answer: ${silentOnes || 'none'}${also}`,
-    { ...(refusal ? { refusal } : {}), ...(acknowledged > 0 ? { stored: id } : {}), faults },
+    { ...(refusal ? { refusal } : {}), stored: id, faults },
   );
 }

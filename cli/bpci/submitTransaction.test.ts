@@ -22,7 +22,7 @@ function transfer(answers: number): { ended: Promise<string>; remarks: string[] 
   vi.spyOn(globalThis, 'fetch').mockImplementation(async (url) => {
     vi.setSystemTime(Date.now() + 4_000);
     if ((asked += 1) > answers) throw new Error('ECONNREFUSED');
-    if ((url as string).endsWith('/v1/status')) return Response.json({ chainId: 'test-chain', height: 7 });
+    if ((url as string).endsWith('/v1/status')) return Response.json({ chainId: 'test-chain', height: 7, validators: [] });
     return (url as string).endsWith('/v1/transactions') ? Response.json({ refusals: [] }) : Response.json({}, { status: 404 });
   });
   return { ended: submitted({ endpoint: 'http://validator', key }, 'account.transfer', { account: pair.publicKey, amount: 1 }), remarks };

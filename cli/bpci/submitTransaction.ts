@@ -7,7 +7,7 @@ import { encodeTransaction, signTransaction, transactionId } from '../../chain/l
 import type { Payloads, TransactionBody, TransactionResult, TransactionType } from '../../chain/types.js';
 import { remark } from '../runProgram.js';
 import { CliError } from './cliError.js';
-import { ask, send } from './validatorApi.js';
+import { ask, askStatus, send } from './validatorApi.js';
 
 /** Blocks from now in which it may be executed. */
 const VALID_BLOCKS = 500;
@@ -30,7 +30,7 @@ interface ExecutedTransaction {
 /** Resolves with what a command prints. Throws CliError when it is not taken, refused by the ledger, or not executed while it may be. */
 export async function submitted<T extends TransactionType>({ endpoint, key: file }: SignedFlags, type: T, payload: Payloads[T]): Promise<string> {
   const key = loadSigningKey(file);
-  const { chainId, height } = await ask<NodeStatus>(endpoint, '/v1/status');
+  const { chainId, height } = await askStatus(endpoint);
   const body: TransactionBody<T> = { chainId, type, operationId: randomUUID(), sender: key.publicKey, validUntil: height + VALID_BLOCKS, payload };
   const raw = encodeTransaction(signTransaction(body, key.privateKey));
   const id = transactionId(body);

@@ -14,8 +14,8 @@ const CURES: Partial<Record<ChainError['code'], string>> = {
 const NO_ACCOUNT = ', or have somebody open an account for this one: bpci stake bond --key THEIRS --account PUBLIC-KEY --name NAME --amount 1';
 
 function cureOf({ code, details: { stored, refusal } }: ChainError): string {
-  if (stored !== undefined) return `; it may be executed all the same: look with kubectl enc verify ${stored} before you send it again`;
-  return refusal?.code === 'UnknownSender' ? NO_ACCOUNT : (CURES[code] ?? '');
+  const mayBe = stored === undefined ? undefined : `; it may be executed all the same: look with kubectl enc verify ${stored} before you send it again`;
+  return refusal?.code === 'UnknownSender' ? NO_ACCOUNT + (mayBe ?? '') : (mayBe ?? CURES[code] ?? '');
 }
 
 export function encEnding(error: unknown): { exitCode: number; line: string } {

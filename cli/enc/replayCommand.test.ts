@@ -19,6 +19,7 @@ let tamper: (block: FinalisedBlock) => FinalisedBlock = (block) => block;
 const client = {
   head: () => ready.header,
   getState: (key: string) => Promise.resolve({ value: ready.record(key), height: ready.header.height }),
+  headerAt: (height: number) => Promise.resolve(blocks()[height - 1]!.header),
   receipt: (id: string) => Promise.resolve({ id } as unknown as ReceiptBundle),
   onBlock: (listener: (block: FinalisedBlock) => void, from: number) => {
     const timer = setImmediate(() => blocks().slice(from - 1).forEach((block) => listener(tamper(block))));

@@ -9,7 +9,7 @@ import { faultOf } from '../../receipts/shape.js';
 import { CliError } from '../bpci/cliError.js';
 import { chainSettings, type ChainFlags } from './config.js';
 import { chainOptions, type Print } from './options.js';
-import { PATIENCE } from './withChain.js';
+import { FOR_ONE_COMMAND } from './withChain.js';
 
 export type SigningFlags = ChainFlags & { key: string };
 const FINAL_WITHIN_MS = 30_000;
@@ -39,7 +39,7 @@ type Found<P> = (client: ChainClient) => Promise<P>;
 /** `given`: what is submitted, or how the chain is asked for it. Resolves with the certified result. Throws CliError when the ledger refused it. */
 export async function submit<T extends TransactionType>(flags: SigningFlags, type: T, given: Payloads[T] | Found<Payloads[T]>): Promise<FinalisedResult> {
   const known = typeof given === 'function' ? undefined : checked(type, given);
-  const client = createChainClient({ ...chainSettings(flags), key: loadSigningKey(flags.key), timing: PATIENCE });
+  const client = createChainClient({ ...chainSettings(flags), key: loadSigningKey(flags.key), ...FOR_ONE_COMMAND });
   await client.start();
   try {
     const payload = known ?? checked(type, await (given as Found<Payloads[T]>)(client));

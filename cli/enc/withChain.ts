@@ -6,8 +6,12 @@ import { timeOf } from '../bpci/table.js';
 import { remark } from '../runProgram.js';
 import { chainSettings, type ChainFlags, type ChainSettings } from './config.js';
 
-/** Who waits is a person: a validator that does not answer by then is down, or its address is wrong. */
-export const PATIENCE = { startMs: 15_000 };
+export const FOR_ONE_COMMAND = {
+  /** Who waits is a person: a validator that does not answer by then is down, or its address is wrong. */
+  timing: { startMs: 15_000 },
+  /** Whatever waits for a block has a time limit, and says what it waited for. */
+  onLost: (): void => undefined,
+};
 
 export interface OpenChain extends ChainSettings {
   client: ChainClient;
@@ -15,7 +19,7 @@ export interface OpenChain extends ChainSettings {
 
 export async function withChain<T>(flags: ChainFlags, use: (chain: OpenChain) => Promise<T>): Promise<T> {
   const settings = chainSettings(flags);
-  const client = createChainClient({ ...settings, timing: PATIENCE });
+  const client = createChainClient({ ...settings, ...FOR_ONE_COMMAND });
   await client.start();
   const { height, timestamp } = client.head();
   if (isStaleAt(timestamp, settings.genesis.consensus.blockTimeMs, Date.now()))

@@ -42,8 +42,8 @@ export const savedHistoryShape: Shape<SavedHistory> = object({
   steps: array(setStepShape, 0, MAX_SET_STEPS),
 });
 
-/** `end`: the height up to which the statements are all. */
-export type PartVerdict = { ok: true; statements: Statement[]; end: number } | { ok: false; message: string };
+/** `end`: the height up to which the statements are all. `shown`: with those outside. */
+export type PartVerdict = { ok: true; statements: Statement[]; shown: Statement[]; end: number } | { ok: false; message: string };
 
 /** One answer about a range, which may end before it; its header must have been proved. */
 export function verifyPart(answer: ProvedAnswer, range: HistoryRange): PartVerdict {
@@ -57,7 +57,7 @@ export function verifyPart(answer: ProvedAnswer, range: HistoryRange): PartVerdi
   if (!verdict.ok) return refuse(verdict.message);
   // Those next to the range too: they say for what time it is whole.
   const ahead = verdict.shown.map(({ predicate }) => predicate).find(({ blockHeight, timestamp }) => blockHeight > header.height || timestamp > header.timestamp);
-  return ahead ? refuse(`receipt ${ahead.receiptId} is later than block ${header.height}, which is to prove it`) : { ok: true, statements: verdict.statements, end };
+  return ahead ? refuse(`receipt ${ahead.receiptId} is later than block ${header.height}, which is to prove it`) : { ...verdict, end };
 }
 
 /** What did not fit an answer begins with the last receipt that it shows. */

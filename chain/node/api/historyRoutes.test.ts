@@ -19,6 +19,8 @@ import { LongReads } from './longReads.js';
 
 const scope = namespaceScope('shop');
 const BLOCKS = 5;
+/** After these, with one receipt each. */
+const SMALL_BLOCKS = 6;
 /** Two such blocks fit an answer, which clients measure in bytes: a Cyrillic letter has two. */
 const [A_BLOCK, details] = [50, { text: 'ж'.repeat(30_000) }];
 const log = MerkleFrontier.empty();
@@ -28,6 +30,7 @@ beforeAll(async () => {
   directory = mkdtempSync(path.join(tmpdir(), 'enc-history-'));
   store = await BlockStore.open(directory, { chainId: 'test-chain', genesisHash: 'g', header: testHeader(0, log), state: [] });
   for (let height = 1; height <= BLOCKS; height++) await store.commit({ block: testBlock(height, height === BLOCKS ? 1 : A_BLOCK, log, details), state: [] });
+  for (let height = BLOCKS + 1; height <= BLOCKS + SMALL_BLOCKS; height++) await store.commit({ block: testBlock(height, 1, log), state: [] });
 });
 afterAll(async () => {
   await store.close();
@@ -36,20 +39,23 @@ afterAll(async () => {
 
 const certify = vi.fn();
 
-/** `tamper` is what a validator that lies makes of its answer. */
-function reader(tamper: (answer: Record<string, unknown>) => object = (answer) => answer): HistoryReader {
-  const record = canonicalJson([...store.history(scope, 1, BLOCKS)].at(-1)!.after);
+type Heights = { from: number; to: number };
+
+/** `tamper` is what a validator that lies makes of its answer, `instead` the heights that it answers for. The second that is asked is honest. */
+function reader(tamper: (answer: Record<string, unknown>) => object = (answer) => answer, instead = (asked: Heights) => asked): HistoryReader {
+  const record = canonicalJson([...store.history(scope, 1, BLOCKS + SMALL_BLOCKS)].at(-1)!.after);
   const tree = SparseMerkleTree.fromEntries([[historyKey(scope), record]]);
-  const { header, certificate } = store.header(BLOCKS)!;
+  const { header, certificate } = store.header(BLOCKS + SMALL_BLOCKS)!;
   const head = { header: { ...header, stateRoot: tree.rootHex } as BlockHeader, certificate: certificate!, tree };
   const kept = { get: () => record, history: store.history.bind(store), historyBefore: store.historyBefore.bind(store), log: store.log, receiptsFrom: 0, headersFrom: 0 };
   const [route] = historyRoutes({ store: kept, head: () => head } as unknown as ApiContext, new LongReads());
-  const ask = async <T>({ path: asked, read }: Question<T>): Promise<T> => {
+  const ask = async <T>({ path: asked, read }: Question<T>, heightsOf = instead): Promise<T> => {
     const query = new URL(asked, 'http://validator').searchParams;
     answers += 1;
-    return read(tamper((await route!.handle({ scope: query.get('scope')!, from: Number(query.get('from')), to: Number(query.get('to')) }, {} as never, undefined as never)) as Record<string, unknown>));
+    return read(tamper((await route!.handle({ scope: query.get('scope')!, ...heightsOf({ from: Number(query.get('from')), to: Number(query.get('to')) }) }, {} as never, undefined as never)) as Record<string, unknown>));
   };
-  return new HistoryReader({ ask } as unknown as Validators, { chainId: 'test-chain', sets: { steps: [] }, started: true, head: head.header, certify } as unknown as HeaderChain);
+  const askSeveral = async <T>(question: Question<T>): Promise<T[]> => [await ask(question), await ask(question, (asked) => asked)];
+  return new HistoryReader({ ask, askSeveral } as unknown as Validators, { chainId: 'test-chain', sets: { steps: [] }, started: true, head: head.header, certify } as unknown as HeaderChain);
 }
 
 it('comes in parts that end between two blocks', async () => {
@@ -66,6 +72,18 @@ it.each<[string, (statements: string[]) => string[]]>([
 ])('is refused without %s', async (_, change) => {
   const short = reader((answer) => ({ ...answer, statements: change(answer['statements'] as string[]) }));
   await expect(short.read({ scope, from: 1, to: BLOCKS }, 1_000)).rejects.toThrow(/lead to|is not shown|ends before/);
+});
+
+it.each<[string, Heights]>([
+  ['before', { from: 2, to: 3 }],
+  ['after', { from: 3, to: 4 }],
+])('is refused with more receipts %s it than show that it is whole: an auditor would see them', async (_, told) => {
+  await expect(reader(undefined, () => told).read({ scope, from: 3, to: 3 }, 1_000)).rejects.toThrow(/more receipts of .* than those of blocks 3 to 3/);
+});
+
+it('is not doled out block by block', async () => {
+  const { saved, statements } = await reader(undefined, ({ from }) => ({ from, to: from })).read({ scope, from: BLOCKS, to: BLOCKS + SMALL_BLOCKS }, 1_000);
+  expect([statements.length, saved.parts.length]).toEqual([SMALL_BLOCKS + 1, 2]);
 });
 
 it('is refused for its certificate, also at a header that is known: that is saved with it', async () => {

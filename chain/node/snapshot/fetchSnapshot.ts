@@ -1,4 +1,5 @@
 // Chooses the snapshot to fetch, of those that peers offer and the one that was begun, and fetches it.
+import type { BlockHeader } from '../../../receipts/types.js';
 import type { Genesis } from '../../types.js';
 import { NodeError } from '../nodeError.js';
 import type { KnownSet } from '../trustedChanges.js';
@@ -17,6 +18,8 @@ export interface FetchOptions extends PartsOptions {
   above: number;
   /** Nor is one of a greater height. */
   to?: number;
+  /** For who knows the chain at that height by other means: former validators can sign a snapshot of another. */
+  isOfChain?(header: BlockHeader): Promise<boolean>;
   /** A peer did not say whether it has one. */
   unanswered?(): void;
 }
@@ -47,7 +50,7 @@ export async function fetchSnapshot(options: FetchOptions): Promise<IncomingSnap
 const keyOf = ({ header, depth, steps }: SnapshotManifest): string => [header.height, depth, ...steps.map(({ certificate }) => certificate.blockHash)].join('/');
 
 /** That most have, of these the newest; undefined where that is the one `begun`. */
-async function bestManifest({ genesis, known, sources, above, to = Infinity, refused, unanswered }: FetchOptions, begun?: SnapshotManifest): Promise<{ manifest: SnapshotManifest; by: number; honest: SnapshotSource[] } | undefined> {
+async function bestManifest({ genesis, known, sources, above, to = Infinity, isOfChain, refused, unanswered }: FetchOptions, begun?: SnapshotManifest): Promise<{ manifest: SnapshotManifest; by: number; honest: SnapshotSource[] } | undefined> {
   const offers = new Map<string, { manifest: SnapshotManifest; by: number }>();
   const honest: SnapshotSource[] = [];
   const ask = async (source: SnapshotSource): Promise<void> => {
@@ -56,8 +59,10 @@ async function bestManifest({ genesis, known, sources, above, to = Infinity, ref
     try {
       const manifest = verifyManifest(genesis, value, known);
       honest.push(source);
+      const { header } = manifest;
+      if (header.height <= above || header.height > to || (isOfChain && !(await isOfChain(header)))) return;
       const key = keyOf(manifest);
-      if (manifest.header.height > above && manifest.header.height <= to) offers.set(key, { manifest, by: (offers.get(key)?.by ?? 0) + 1 });
+      offers.set(key, { manifest, by: (offers.get(key)?.by ?? 0) + 1 });
     } catch (error) {
       if (!(error instanceof NodeError)) throw error;
       refused(source, error.message);

@@ -22,7 +22,7 @@ const HEIGHT = 11;
 const directory = mkdtempSync(path.join(tmpdir(), 'enc-state-test-'));
 let chain: ChainState;
 let server: Server;
-let asked: { genesis: typeof network.genesis; endpoints: string[] };
+let asked: Parameters<typeof stateBefore>[1];
 
 beforeAll(async () => {
   chain = await ChainState.open(directory, network.genesis);
@@ -37,7 +37,7 @@ beforeAll(async () => {
   const context = { genesis: network.genesis, store: chain.store, snapshots: files, sets: () => chain.sets, report: (error: unknown) => expect.unreachable(String(error)) };
   server = await listen(apiListener(context as unknown as ApiContext), { host: '127.0.0.1', port: 0, flag: '--api-port' });
   // The first one does not answer.
-  asked = { genesis: network.genesis, endpoints: ['http://127.0.0.1:1', `http://127.0.0.1:${(server.address() as AddressInfo).port}`] };
+  asked = { genesis: network.genesis, client: { headerAt: async (height) => chain.store.header(height)!.header }, endpoints: ['http://127.0.0.1:1', `http://127.0.0.1:${(server.address() as AddressInfo).port}`] };
 });
 afterAll(async () => {
   await closeServer(server);
@@ -62,6 +62,11 @@ it('another block than the chain has is found out', async () => {
   const start = await stateBefore(11, asked);
   const changed = { ...block!, statements: block!.statements.toReversed() };
   await expect(replayChain(network.genesis, [changed, ...rest], undefined, start)).rejects.toMatchObject({ code: 'Diverged', message: expect.stringMatching(/^block 10: receipt 0/) as string });
+});
+
+it('one that former validators signed, and that the chain does not go on from, is not taken', async () => {
+  const headerAt = async (height: number) => ({ ...chain.store.header(height)!.header, previousHash: '0'.repeat(64) });
+  expect(await stateBefore(11, { ...asked, client: { headerAt } })).toBeUndefined();
 });
 
 it('there is none before the first snapshot, and blocks that were dropped are told from those that nobody answers for', async () => {

@@ -1,10 +1,14 @@
-// The state of an earlier block for who has no chain of its own: fetched from the validators' snapshots, and proved by the genesis alone.
+// The state of an earlier block for who has no chain of its own: fetched from the validators' snapshots, and held against the headers that its client has proved.
 import { mkdtemp, rm } from 'node:fs/promises';
 import os from 'node:os';
 import path from 'node:path';
+import { headerHash } from '../../../receipts/headerHash.js';
+import type { BlockHeader } from '../../../receipts/types.js';
+import { ChainError } from '../../client/chainError.js';
 import { EndpointPool } from '../../client/endpointPool.js';
 import { DEFAULT_TIMING } from '../../client/timing.js';
 import { GONE } from '../../client/transport.js';
+import type { ChainClient } from '../../client/types.js';
 import { MemoryState } from '../../ledger/memoryState.js';
 import type { Genesis } from '../../types.js';
 import type { ReplayStart } from '../replayChain.js';
@@ -13,8 +17,21 @@ import { httpSource } from './httpSource.js';
 import type { IncomingSnapshot } from './incomingSnapshot.js';
 import { logEdgeOf, type StateRecord } from './manifest.js';
 
+interface Asked {
+  genesis: Genesis;
+  endpoints: readonly string[];
+  client: Pick<ChainClient, 'headerAt'>;
+}
+
+/** Where the header that follows was dropped, so was its block: that is found out and said afterwards. */
+const isContinued = (client: Asked['client'], header: BlockHeader): Promise<boolean> =>
+  client.headerAt(header.height + 1).then(
+    ({ previousHash }) => previousHash === headerHash(header),
+    (error: unknown) => (error instanceof ChainError && error.code === 'Pruned') || Promise.reject(error),
+  );
+
 /** From the newest snapshot before the block; undefined when nobody gives one. `endpoints`: HTTP APIs of validators, none of them believed. */
-export async function stateBefore(height: number, { genesis, endpoints }: { genesis: Genesis; endpoints: readonly string[] }): Promise<ReplayStart | undefined> {
+export async function stateBefore(height: number, { genesis, endpoints, client }: Asked): Promise<ReplayStart | undefined> {
   const to = height - 1;
   const pool = new EndpointPool(endpoints, DEFAULT_TIMING);
   const directory = await mkdtemp(path.join(os.tmpdir(), 'enc-state-'));
@@ -25,6 +42,7 @@ export async function stateBefore(height: number, { genesis, endpoints }: { gene
       above: 0,
       to,
       sources: pool.endpoints.map((endpoint) => httpSource(endpoint, to)),
+      isOfChain: (header) => isContinued(client, header),
       refused: () => undefined,
       stopped: new AbortController().signal,
     });

@@ -56,7 +56,7 @@ it.each<[string, (Standing | undefined)[], string[]]>([
 ])('of pods that are to end, those vote that %s', (_, all, voters) => expect(votersAmong(['v-4', 'v-5', 'v-6'], all)).toEqual(voters));
 
 it('works out the quorum for a validator of 0.1.0, and has no standing of one that does not answer', async () => {
-  const server = createServer((_request, response) => response.end(JSON.stringify({ ...standing(7, 7), quorum: undefined })));
+  const server = createServer((_request, response) => response.end(JSON.stringify({ address: 'v-0', syncing: false, ...standing(7, 7), quorum: undefined })));
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   const standingOf = standingsIn({ finalityThreshold: 80, ports: { api: (server.address() as AddressInfo).port }, validators: [{ name: 'v-0', host: '127.0.0.1' }] } as ClusterSettings);
   expect(await standingOf('v-0')).toMatchObject({ quorum: 6 });
