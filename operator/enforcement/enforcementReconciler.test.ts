@@ -156,12 +156,12 @@ it.each([
   });
   Object.assign(pod.metadata, metadata);
   const passing = pass();
-  for (let version = 1; version < 20; version++) {
+  for (let version = 1; version < 30; version++) {
     await vi.advanceTimersByTimeAsync(300);
     running.put({ ...pod, metadata: { ...pod.metadata, resourceVersion: String(version) } });
   }
   expect(await passing).toEqual({ receiptId: 'r' });
-  expect(record.mock.calls).toEqual([[pod, expect.objectContaining({ reason: 'Stopped', note: expect.stringContaining('it cannot be cut off: others have written it') as string })]]);
+  expect(record.mock.calls).toEqual([[pod, expect.objectContaining({ reason: 'Stopped', note: expect.stringContaining('it cannot be cut off: others\' writes came before') as string })]]);
 });
 
 it.each([

@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { KubeError } from '../../kube/kubeError.js';
 import type { Pod } from '../../kube/kubeObject.js';
 import { Overtakings } from './overtakings.js';
 
@@ -8,13 +9,14 @@ let version = 0;
 
 beforeEach(() => {
   vi.useFakeTimers();
+  pod = { metadata: { resourceVersion: '0' } } as Pod;
   overtakings = new Overtakings({ get: () => pod });
 });
 afterEach(() => void vi.useRealTimers());
 
 /** How a patch ends that the API server answers after 30 s, while others write the pod so often. */
-async function outcome(writes: number, answer: 'done' | 'timed out', labels: Record<string, string> = {}): Promise<string> {
-  const patching = new Promise<string>((resolve, reject) => setTimeout(() => (answer === 'done' ? resolve(answer) : reject(Object.assign(new Error(), { code: answer }))), 30_000));
+async function outcome(writes: number, answer: 'done' | 'Unreachable', labels: Record<string, string> = {}): Promise<string> {
+  const patching = new Promise<string>((resolve, reject) => setTimeout(() => (answer === 'done' ? resolve(answer) : reject(new KubeError(answer, 0, 'no answer'))), 30_000));
   const ended = overtakings.during('u', 'cut', patching).catch(({ code }: { code: string }) => code);
   for (let second = 0; second < 31; second++) {
     if (second < writes) pod = { metadata: { resourceVersion: String(++version), labels } } as Pod;
@@ -27,6 +29,12 @@ it('a slow API server, and a kubelet that starts the pod meanwhile, are waited f
 
 it('writes after the patch count for nothing, however late its answer is', async () => expect(await outcome(25, 'done', { cut: 'true' })).toBe('done'));
 
-it('few writes add up over patches that time out, until one gets through', async () => {
-  expect([await outcome(8, 'timed out'), await outcome(0, 'done'), await outcome(8, 'timed out'), await outcome(8, 'timed out')]).toEqual(['timed out', 'done', 'timed out', 'Overtaken']);
+it('many writes end a patch', async () => expect(await outcome(12, 'done')).toBe('Overtaken'));
+
+it('few writes end the second patch in a row that has no answer', async () => {
+  expect([await outcome(1, 'Unreachable'), await outcome(0, 'done'), await outcome(1, 'Unreachable'), await outcome(1, 'Unreachable')]).toEqual(['Unreachable', 'done', 'Unreachable', 'Overtaken']);
+});
+
+it('an API server that answers nobody is no reason to remove a pod', async () => {
+  expect([await outcome(0, 'Unreachable'), await outcome(0, 'Unreachable')]).toEqual(['Unreachable', 'Unreachable']);
 });
