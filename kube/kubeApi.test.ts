@@ -134,6 +134,17 @@ it.each(['/silent', '/begun'])('gives up on an answer that does not come to its 
   close();
 });
 
+it('a patch that is called off loses its connection, by which the API server learns of it', async () => {
+  const [giveUp, closed] = [new AbortController(), vi.fn()];
+  const { api, close } = await serverWith((_, response) => {
+    response.once('close', closed);
+    giveUp.abort();
+  });
+  await expect(api.patch('/pods/p', 'application/merge-patch+json', {}, {}, giveUp.signal)).rejects.toMatchObject({ code: 'Unreachable' });
+  await vi.waitFor(() => expect(closed).toHaveBeenCalled());
+  close();
+});
+
 it('answers while it follows more than it has connections for questions', async () => {
   const { api, close } = await serverWith(({ url }, response) => void (url === '/pods?watch=true' ? response.writeHead(200).flushHeaders() : response.end('{}')));
   const { signal } = new AbortController();

@@ -22,7 +22,8 @@ export interface KubeApi {
   get<T>(path: string, query?: Query, longest?: number): Promise<T>;
   create<T>(path: string, body: unknown, query?: Query): Promise<T>;
   replace<T>(path: string, body: unknown, query?: Query): Promise<T>;
-  patch<T>(path: string, type: PatchType, body: unknown, query?: Query): Promise<T>;
+  /** `signal` ends its connection, and with that the API server's tries. */
+  patch<T>(path: string, type: PatchType, body: unknown, query?: Query, signal?: AbortSignal): Promise<T>;
   delete(path: string, body?: unknown): Promise<void>;
   /** Calls `begun` when the server has accepted it and `onLine` with each JSON line; resolves when the server ends the stream, rejects with KubeError when it breaks. */
   watch(path: string, query: Query, onLine: (line: unknown) => void, signal: AbortSignal, begun?: () => void): Promise<void>;
@@ -57,6 +58,7 @@ interface Asked {
   body?: unknown;
   /** Of the answer, in bytes. */
   longest?: number | undefined;
+  signal?: AbortSignal | undefined;
 }
 
 interface Way {
@@ -260,9 +262,9 @@ export class HttpsKubeApi implements KubeApi {
   }
 
   async #ask<T>(method: string, path: string, asked: Asked, tries = 1): Promise<T> {
-    const { query, longest, ...content } = asked;
+    const { query, longest, signal, ...content } = asked;
     const full = pathOn(this.#server, path, query);
-    const answer = await (REPEATABLE.includes(method) ? this.#openRepeatedly(method, full, content) : this.#open(method, full, content));
+    const answer = await (REPEATABLE.includes(method) ? this.#openRepeatedly(method, full, content) : this.#open(method, full, content, { signal }));
     let text: string;
     try {
       text = await (longest === undefined ? this.#inTurn(answer, readAll(answer)) : readAll(answer, longest));
@@ -287,8 +289,8 @@ export class HttpsKubeApi implements KubeApi {
   replace<T>(path: string, body: unknown, query?: Query): Promise<T> {
     return this.#call('PUT', path, { query, body });
   }
-  patch<T>(path: string, type: PatchType, body: unknown, query?: Query): Promise<T> {
-    return this.#call('PATCH', path, { query, type, body });
+  patch<T>(path: string, type: PatchType, body: unknown, query?: Query, signal?: AbortSignal): Promise<T> {
+    return this.#call('PATCH', path, { query, type, body, signal });
   }
   async delete(path: string, body?: unknown): Promise<void> {
     await this.#call('DELETE', path, { body });

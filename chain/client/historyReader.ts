@@ -15,7 +15,7 @@ interface Part {
   end: number;
 }
 
-/** A validator that ends an answer early has ten or six times as much in it, unless the next block alone has. */
+/** Far from the 10,000 receipts or 6 MiB at which a validator ends an answer early; an honest one's is so only before a block with that much. */
 const isScant = ({ statements }: ProvedAnswer): boolean => statements.length < 1_000 && statements.reduce((sum, { length }) => sum + length, 0) < 2 ** 20;
 
 export class HistoryReader {
@@ -38,10 +38,10 @@ export class HistoryReader {
     };
   }
 
-  /** Of so many that one is honest: another could dole a history out block by block, each with the hashes of all that follow. */
+  /** Of so many that one is honest, as far as they answer: another could dole a history out block by block, each with the hashes of all that follow. */
   async #longest(question: Question<Part>): Promise<Part> {
-    const parts = await this.validators.askSeveral(question, this.validators.enough);
-    return parts.reduce((best, part) => (part.end > best.end ? part : best));
+    const { answers } = await this.validators.askAll(question, ({ length }) => length >= this.validators.enough, 0);
+    return answers.toSorted((a, b) => b.end - a.end)[0] ?? this.validators.ask(question);
   }
 
   #question(range: HistoryRange, timeoutMs: number): Question<Part> {

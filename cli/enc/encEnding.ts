@@ -13,9 +13,10 @@ const CURES: Partial<Record<ChainError['code'], string>> = {
 
 const NO_ACCOUNT = ', or have somebody open an account for this one: bpci stake bond --key THEIRS --account PUBLIC-KEY --name NAME --amount 1';
 
-function cureOf({ code, details: { stored, refusal } }: ChainError): string {
-  const mayBe = stored === undefined ? undefined : `; it may be executed all the same: look with kubectl enc verify ${stored} before you send it again`;
-  return refusal?.code === 'UnknownSender' ? NO_ACCOUNT + (mayBe ?? '') : (mayBe ?? CURES[code] ?? '');
+function cureOf({ code, details: { stored, refusal, faults = [] } }: ChainError): string {
+  if (refusal?.code === 'UnknownSender') return NO_ACCOUNT;
+  const cure = CURES[code] ?? '';
+  return stored === undefined ? cure : `; it may be executed all the same: look with kubectl enc verify ${stored} before you send it again${faults.length > 0 ? cure : ''}`;
 }
 
 export function encEnding(error: unknown): { exitCode: number; line: string } {

@@ -161,7 +161,7 @@ it.each([
     running.put({ ...pod, metadata: { ...pod.metadata, resourceVersion: String(version) } });
   }
   expect(await passing).toEqual({ receiptId: 'r' });
-  expect(record.mock.calls).toEqual([[pod, expect.objectContaining({ reason: 'Stopped', note: expect.stringContaining('it cannot be cut off: others\' writes came before') as string })]]);
+  expect(record.mock.calls).toEqual([[pod, expect.objectContaining({ reason: 'Stopped', note: expect.stringContaining('it cannot be cut off: the operator\'s patch waited while others wrote') as string })]]);
 });
 
 it.each([
@@ -179,6 +179,7 @@ it.each([
   });
   Object.assign(pod.metadata, { labels: { [RUNTIME_LABELS.moving]: 'rs' }, ownerReferences: [{ apiVersion: 'apps/v1', kind: 'ReplicaSet', name: 'shop', uid: 'rs' }] });
   await pass();
+  expect(record).toHaveBeenCalledWith(pod, expect.objectContaining({ reason: error.code, note: error.message }));
   expect(record).toHaveBeenCalledWith(pod, expect.objectContaining({ reason: 'ConnectionTerminated' }));
 });
 

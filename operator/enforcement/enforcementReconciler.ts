@@ -13,6 +13,7 @@ import type { Doable, Journal } from '../journal/journal.js';
 import type { DecisionBook } from '../ledger/decisionBook.js';
 import type { PassResult, Reconciler } from '../runtime/controller.js';
 import type { EventRecorder } from '../runtime/eventRecorder.js';
+import { describeError } from '../../kube/describeError.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
 import { isKubeError, isOfObject, isTooLarge, withoutValues, type KubeError } from '../../kube/kubeError.js';
 import { RESOURCES, type Pod, type ReplicaSet } from '../../kube/kubeObject.js';
@@ -159,14 +160,16 @@ export class EnforcementReconciler implements Reconciler {
   }
 
   /** How many pods the ReplicaSet wants that this one is being moved from; undefined of any other pod, and where that cannot be told: the pod's owner writes both the name and what it names, and must not keep a pass from its end. */
-  async #wantedInPlaceOf({ metadata: { namespace, labels, ownerReferences } }: Pod): Promise<number | undefined> {
+  async #wantedInPlaceOf({ metadata: { uid: own, namespace, labels, ownerReferences } }: Pod): Promise<number | undefined> {
     const owner = ownerReferences?.find(({ uid }) => uid === labels?.[RUNTIME_LABELS.moving]);
     if (!owner) return undefined;
     try {
       const { metadata, spec } = await this.sources.api.get<ReplicaSet>(RESOURCES.ReplicaSet.path(owner.name, namespace));
       return metadata.uid === owner.uid ? spec.replicas : 0;
     } catch (error) {
-      return isKubeError(error, 'NotFound') ? 0 : undefined;
+      if (isKubeError(error, 'NotFound')) return 0;
+      void this.showFailure(own, describeError(error));
+      return undefined;
     }
   }
 
@@ -237,7 +240,7 @@ export class EnforcementReconciler implements Reconciler {
   #deedOf(pod: Pod, step: Action): Pick<Doable, 'action' | 'trace' | 'do'> {
     const { name, namespace, uid, deletionTimestamp } = pod.metadata;
     const on = { kind: 'Pod', namespace, name, uid } as const;
-    const labelling = (labels: object, more: object = {}) => ({ trace: { ...on, has: { metadata: { labels } } }, do: () => this.#patch(pod, { labels, ...more }) });
+    const labelling = (labels: object, more: object = {}) => ({ trace: { ...on, has: { metadata: { labels } } }, do: (signal?: AbortSignal) => this.#patch(pod, { labels, ...more }, signal) });
     const removing = (why: string | undefined, options?: object) => ({
       action: `removed pod ${name} from ${pod.spec.nodeName}${why === undefined ? '' : `, for ${why}`}`,
       trace: { ...on, wasDue: deletionTimestamp, has: 'gone' } as const,
@@ -250,13 +253,13 @@ export class EnforcementReconciler implements Reconciler {
         const ownerReferences = pod.metadata.ownerReferences?.map(({ apiVersion, kind, name: owner, uid }) => ({ apiVersion, kind, name: owner, uid }));
         const action = `let go of pod ${name}, which runs on until the one that its ReplicaSet makes is placed on an allowed node and ready`;
         const { trace, do: label } = labelling(labels, { ownerReferences, annotations: step.annotations });
-        return { action, trace, do: () => this.#overtakings.during(uid, RUNTIME_LABELS.moving, label()) };
+        return { action, trace, do: () => this.#overtakings.during(uid, RUNTIME_LABELS.moving, label) };
       }
       case 'removeMoved':
         return removing(step.replacedBy ? `pod ${step.replacedBy.metadata.name} serves on ${step.replacedBy.spec.nodeName}` : 'its ReplicaSet wants no other in its place');
       case 'cut': {
         const { trace, do: label } = labelling({ [RUNTIME_LABELS.cut]: 'true' });
-        return { action: `cut all connections of pod ${name} by NetworkPolicy`, trace, do: () => this.sources.cutOff(namespace).then(() => this.#overtakings.during(uid, RUNTIME_LABELS.cut, label())) };
+        return { action: `cut all connections of pod ${name} by NetworkPolicy`, trace, do: () => this.sources.cutOff(namespace).then(() => this.#overtakings.during(uid, RUNTIME_LABELS.cut, label)) };
       }
       case 'restore':
         return { action: `let pod ${name} have connections again`, ...labelling({ [RUNTIME_LABELS.cut]: null }) };
@@ -265,9 +268,9 @@ export class EnforcementReconciler implements Reconciler {
     }
   }
 
-  async #patch({ metadata: { name, namespace, uid } }: Pod, metadata: object): Promise<boolean> {
+  async #patch({ metadata: { name, namespace, uid } }: Pod, metadata: object, signal?: AbortSignal): Promise<boolean> {
     try {
-      await this.sources.api.patch(RESOURCES.Pod.path(name, namespace), 'application/merge-patch+json', { metadata: { uid, ...metadata } });
+      await this.sources.api.patch(RESOURCES.Pod.path(name, namespace), 'application/merge-patch+json', { metadata: { uid, ...metadata } }, {}, signal);
       return true;
     } catch (error) {
       // Another uid: the pod is another one by now.

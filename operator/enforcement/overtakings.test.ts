@@ -5,6 +5,7 @@ import { Overtakings } from './overtakings.js';
 
 let pod: Pod;
 let overtakings: Overtakings;
+let lastSignal: AbortSignal;
 let version = 0;
 
 beforeEach(() => {
@@ -14,11 +15,14 @@ beforeEach(() => {
 });
 afterEach(() => void vi.useRealTimers());
 
-/** How a patch ends that the API server answers after 30 s, while others write the pod so often. */
-async function outcome(writes: number, answer: 'done' | 'Unreachable', labels: Record<string, string> = {}): Promise<string> {
-  const patching = new Promise<string>((resolve, reject) => setTimeout(() => (answer === 'done' ? resolve(answer) : reject(new KubeError(answer, 0, 'no answer'))), 30_000));
-  const ended = overtakings.during('u', 'cut', patching).catch(({ code }: { code: string }) => code);
-  for (let second = 0; second < 31; second++) {
+/** How a patch ends that takes so many seconds, while others write the pod so often. */
+async function outcome(writes: number, answer: 'done' | 'Unreachable', { seconds = 30, label = 'cut', labels = {} } = {}): Promise<string> {
+  const patch = (signal: AbortSignal) => {
+    lastSignal = signal;
+    return new Promise<string>((resolve, reject) => setTimeout(() => (answer === 'done' ? resolve(answer) : reject(new KubeError(answer, 0, 'no answer'))), seconds * 1_000));
+  };
+  const ended = overtakings.during('u', label, patch).catch(({ code }: KubeError) => code);
+  for (let second = 0; second <= seconds; second++) {
     if (second < writes) pod = { metadata: { resourceVersion: String(++version), labels } } as Pod;
     await vi.advanceTimersByTimeAsync(1_000);
   }
@@ -27,14 +31,25 @@ async function outcome(writes: number, answer: 'done' | 'Unreachable', labels: R
 
 it('a slow API server, and a kubelet that starts the pod meanwhile, are waited for', async () => expect(await outcome(8, 'done')).toBe('done'));
 
-it('writes after the patch count for nothing, however late its answer is', async () => expect(await outcome(25, 'done', { cut: 'true' })).toBe('done'));
+it('writes after the patch count for nothing, however late its answer is', async () => expect(await outcome(25, 'done', { labels: { cut: 'true' } })).toBe('done'));
 
-it('many writes end a patch', async () => expect(await outcome(12, 'done')).toBe('Overtaken'));
+it('many writes end a patch, and it is called off: done later, it would have no receipt', async () => expect([await outcome(12, 'done'), lastSignal.aborted]).toEqual(['Overtaken', true]));
 
-it('few writes end the second patch in a row that has no answer', async () => {
-  expect([await outcome(1, 'Unreachable'), await outcome(0, 'done'), await outcome(1, 'Unreachable'), await outcome(1, 'Unreachable')]).toEqual(['Unreachable', 'done', 'Unreachable', 'Overtaken']);
+it.each<[string, () => Promise<string>, string]>([
+  ['nothing', () => Promise.resolve(''), 'Overtaken'],
+  ['one that got through', () => outcome(0, 'done'), 'Unreachable'],
+  ['one that stalled while nobody wrote', () => outcome(0, 'Unreachable'), 'Unreachable'],
+])('of two patches that stall while the pod is written once, with %s between them', async (_, between, last) => {
+  expect(await outcome(1, 'Unreachable')).toBe('Unreachable');
+  await between();
+  expect(await outcome(1, 'Unreachable')).toBe(last);
 });
 
-it('an API server that answers nobody is no reason to remove a pod', async () => {
-  expect([await outcome(0, 'Unreachable'), await outcome(0, 'Unreachable')]).toEqual(['Unreachable', 'Unreachable']);
+it('a move that stalled takes no try from the cut', async () => expect([await outcome(1, 'Unreachable', { label: 'moving' }), await outcome(1, 'Unreachable')]).toEqual(['Unreachable', 'Unreachable']));
+
+it.each([
+  ['answers nobody', 0, 30],
+  ['breaks connections off', 1, 2],
+])('an API server that %s is no reason to remove a pod', async (_, writes, seconds) => {
+  expect([await outcome(writes, 'Unreachable', { seconds }), await outcome(writes, 'Unreachable', { seconds })]).toEqual(['Unreachable', 'Unreachable']);
 });

@@ -1,39 +1,42 @@
 // The API server begins a patch anew, admission and all, whenever somebody else has written the object first: who patches its pod without pause could keep the operator's label off it.
 import { boundedCache } from '../../api/boundedCache.js';
 import { settlesWithin } from '../../api/settlesWithin.js';
-import { isKubeError, KubeError } from '../../kube/kubeError.js';
+import { KubeError } from '../../kube/kubeError.js';
 import type { RunningPods } from './runningPods.js';
 
 const LOOK_EVERY_MS = 250;
 /** While one patch waits; more than a kubelet writes when it starts a pod. */
 const MOST_WRITES = 12;
-const REMEMBERED_MS = 5 * 60_000;
+/** Longer than webhooks that are down take to fail it. */
+const STALLED_MS = 20_000;
 
-const overtaken = (how: string) => new KubeError('Overtaken', 0, `others' writes came before the operator's ${how}`);
+const overtaken = (how: string) => new KubeError('Overtaken', 0, `the operator's patch ${how}`);
 
 export class Overtakings {
-  /** Pods whose last patch had no answer, while others wrote them: of a large one, few writes fit into that time. */
-  readonly #unanswered = boundedCache<true>(10_000, { ttl: REMEMBERED_MS });
+  /** By pod and label, where the last patch stalled while others wrote: of a large pod, few writes fit into that time. */
+  readonly #stalled = boundedCache<true>(10_000, { ttl: 5 * 60_000 });
 
   constructor(private readonly running: Pick<RunningPods, 'get'>) {}
 
-  /** Settles as the patch that gives the pod this label. Rejects with KubeError 'Overtaken' where it is given up; it may still be done then. */
-  async during<T>(uid: string, label: string, patching: Promise<T>): Promise<T> {
+  /** Settles as the patch that gives the pod this label. Rejects with KubeError 'Overtaken' where that is given up; it may have been done just before. */
+  async during<T>(uid: string, label: string, patch: (signal: AbortSignal) => Promise<T>): Promise<T> {
+    const key = `${uid} ${label}`;
+    const hasStalled = this.#stalled.delete(key);
+    const [began, giveUp] = [performance.now(), new AbortController()];
     const versions = new Set([this.running.get(uid)?.metadata.resourceVersion]);
+    const patching = patch(giveUp.signal);
     while (!(await settlesWithin(patching, LOOK_EVERY_MS))) {
       const metadata = this.running.get(uid)?.metadata;
       if (metadata && metadata.labels?.[label] === undefined) versions.add(metadata.resourceVersion);
-      if (versions.size > MOST_WRITES) throw overtaken(`${MOST_WRITES} times`);
+      if (versions.size <= MOST_WRITES) continue;
+      giveUp.abort();
+      throw overtaken(`waited while others wrote the pod ${MOST_WRITES} times`);
     }
-    try {
-      const result = await patching;
-      this.#unanswered.delete(uid);
-      return result;
-    } catch (error) {
-      if (!isKubeError(error, 'Unreachable') || versions.size === 1) throw error;
-      if (this.#unanswered.has(uid)) throw overtaken('until two tries had no answer');
-      this.#unanswered.set(uid, true);
+    return patching.catch((error: unknown) => {
+      if (versions.size === 1 || performance.now() - began < STALLED_MS) throw error;
+      if (hasStalled) throw overtaken('stalled twice while others wrote the pod');
+      this.#stalled.set(key, true);
       throw error;
-    }
+    });
   }
 }

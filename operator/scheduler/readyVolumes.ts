@@ -140,13 +140,13 @@ function joined(terms: readonly Term[]): NodeTerms {
 const withinBounds = (terms: NodeTerms): NodeTerms =>
   terms.length > MOST_TERMS || terms.some((term) => (listOf(term)?.values?.length ?? 0) > MOST_VALUES) ? joined(placesIn(terms)) : terms;
 
-const isTooLong = ({ matchExpressions = [] }: Term): boolean => matchExpressions.length > MOST_EXPRESSIONS || matchExpressions.some(({ values = [] }) => values.length > MOST_VALUES);
+const isBeyondBounds = ({ matchExpressions = [] }: Term): boolean => matchExpressions.length > MOST_EXPRESSIONS || matchExpressions.some(({ values = [] }) => values.length > MOST_VALUES);
 
 /** The nodes of a pod's volumes as the ledger takes them: each set once, and none that has all nodes. Throws VolumePending. */
 export function forLedger(found: readonly NodeTerms[]): NodeTerms[] {
   const distinct = [...new Map(found.filter(({ length }) => length > 0).map(withinBounds).map((terms) => [JSON.stringify(terms), terms])).values()];
   if (distinct.length > MOST_VOLUMES) throw new VolumePending(`the pod's volumes have ${distinct.length} different node affinities, of which placement takes at most ${MOST_VOLUMES}; put its data on fewer volumes`);
-  if (distinct.flat().some(isTooLong))
+  if (distinct.flat().some(isBeyondBounds))
     throw new VolumePending(`the node affinity of one of the pod's volumes has a term with more than ${MOST_EXPRESSIONS} expressions, or with more than ${MOST_VALUES} values in one; give those nodes a label of their own, and name that`);
   return distinct;
 }

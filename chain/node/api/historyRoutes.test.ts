@@ -54,8 +54,8 @@ function reader(tamper: (answer: Record<string, unknown>) => object = (answer) =
     answers += 1;
     return read(tamper((await route!.handle({ scope: query.get('scope')!, ...heightsOf({ from: Number(query.get('from')), to: Number(query.get('to')) }) }, {} as never, undefined as never)) as Record<string, unknown>));
   };
-  const askSeveral = async <T>(question: Question<T>): Promise<T[]> => [await ask(question), await ask(question, (asked) => asked)];
-  return new HistoryReader({ ask, askSeveral } as unknown as Validators, { chainId: 'test-chain', sets: { steps: [] }, started: true, head: head.header, certify } as unknown as HeaderChain);
+  const askAll = async <T>(question: Question<T>) => ({ answers: [await ask(question), await ask(question, (asked) => asked)] });
+  return new HistoryReader({ ask, askAll } as unknown as Validators, { chainId: 'test-chain', sets: { steps: [] }, started: true, head: head.header, certify } as unknown as HeaderChain);
 }
 
 it('comes in parts that end between two blocks', async () => {
