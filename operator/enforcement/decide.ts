@@ -27,8 +27,8 @@ export const TEMPLATE_HASHES = ['pod-template-hash', 'rollouts-pod-template-hash
 
 export type Step =
   | { do: 'nothing'; why: string; againMs?: number }
-  /** Its controller makes another pod, which asks for its own verdict and placement. */
-  | { do: 'detach'; controller: string; annotations: Record<string, string> }
+  /** Its controller makes another pod, which asks for its own verdict and placement. `instead`: where that cannot be done. */
+  | { do: 'detach'; controller: string; annotations: Record<string, string>; instead: Step }
   /** `replacedBy` absent: its ReplicaSet wants no other in its place. */
   | { do: 'removeMoved'; replacedBy?: Pod }
   | { do: 'cut' }
@@ -60,7 +60,7 @@ const isServing = (pod: Pod) => pod.metadata.deletionTimestamp === undefined && 
 
 const isViolating = ({ remedy }: Judgement) => remedy !== 'none' && remedy !== 'report';
 
-const isCut = ({ metadata }: Pod) => metadata.labels?.[RUNTIME_LABELS.cut] === 'true';
+export const isCut = ({ metadata }: Pod) => metadata.labels?.[RUNTIME_LABELS.cut] === 'true';
 const beforeOf = ({ metadata }: Pod): string[] => (metadata.annotations?.[BEFORE_ANNOTATION] ?? '').split(',');
 const sinceOf = ({ metadata }: Pod): number => Date.parse(metadata.annotations?.[SINCE_ANNOTATION] ?? '');
 /** The leader that began it may have been some seconds ahead. */
@@ -121,6 +121,8 @@ function migrate(seen: Seen): Step {
   const owner = controllerOf(pod);
   const instead = cut(seen);
   if (owner?.kind !== 'ReplicaSet' || TEMPLATE_HASHES.every((label) => pod.metadata.labels?.[label] === undefined)) return instead;
+  // Its cut was opened again, and its owner may keep the move from ever beginning.
+  if (isCut(pod) && instead.do === 'stop') return instead;
   const { own, underWay } = podsOf(owner.uid, neighbours);
   // Nothing serves in that one's place: this one would wait for its turn as long, and may not go on meanwhile either. One that is allowed again is never cut off.
   const isStuck = underWay.some((one) => isCut(one) || (isLate(one, now) && !inPlaceOf(one, own)));
@@ -132,7 +134,7 @@ function migrate(seen: Seen): Step {
     [SINCE_ANNOTATION]: new Date(now).toISOString(),
     ...(isBeside ? { [BESIDE_ANNOTATION]: 'true' } : {}),
   };
-  return hasRoomFor(annotations, pod) ? { do: 'detach', controller: owner.uid, annotations } : instead;
+  return hasRoomFor(annotations, pod) ? { do: 'detach', controller: owner.uid, annotations, instead } : instead;
 }
 
 /** What cannot be cut off goes: no NetworkPolicy reaches a pod on its node's own network, nor takes back what another one allows. */

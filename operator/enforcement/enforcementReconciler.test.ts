@@ -142,6 +142,40 @@ it('what is to be moved is cut off where the API server does not let go of it, a
 });
 
 it.each([
+  ['is not cut off yet', {}],
+  ['is cut off already', { [RUNTIME_LABELS.cut]: 'true' }],
+])('a pod whose move is refused, and that %s, is removed where somebody’s NetworkPolicy opens the cut', async (_, labels) => {
+  const patch = (_path: string, _type: string, { metadata }: { metadata: { ownerReferences?: object } }) => (metadata.ownerReferences ? Promise.reject(new KubeError('Invalid', 422, 'metadata.labels: "a b"')) : Promise.resolve());
+  const { pod, pass, record } = stand('app:1', taken, {
+    client: { policySet: () => aPolicySet({ policies: [euOnly] }) },
+    regions: { of: async () => 'US' },
+    api: { patch, delete: async () => undefined },
+    networkPoliciesOf: () => [{ metadata: { name: 'open' }, spec: { podSelector: {}, egress: [{}] } }],
+    cutOff: async () => undefined,
+    now: () => NOON,
+  });
+  Object.assign(pod.metadata, { labels: { 'pod-template-hash': 'h', ...labels }, ownerReferences: [{ apiVersion: 'x.example/v1', kind: 'ReplicaSet', name: 'x', uid: 'a b', controller: true }] });
+  await pass();
+  expect(record.mock.calls).toEqual([[pod, expect.objectContaining({ reason: 'Stopped', note: expect.stringContaining('NetworkPolicy open would open again') as string })]]);
+});
+
+it.each([
+  ['that is cut off', { labels: { 'pod-template-hash': 'h', [RUNTIME_LABELS.cut]: 'true' } }, new KubeError('Invalid', 422, 'metadata.managedFields')],
+  ['of another namespace', { namespace: 'others' }, new KubeError('Unreachable', 0, 'no answer')],
+])('a pod %s, which names a ReplicaSet and cannot be moved, takes no turn from its pods', async (_, more, fault) => {
+  const { pod, running, reconciler, pass } = stand('app:1', taken, {
+    client: { policySet: () => aPolicySet({ policies: [euOnly] }) },
+    regions: { of: async () => 'US' },
+    api: { patch: (path: string) => (path.endsWith('/decoy') ? Promise.reject(fault) : Promise.resolve()) },
+    now: () => NOON,
+  });
+  Object.assign(pod.metadata, { labels: { 'pod-template-hash': 'h' }, ownerReferences: [{ apiVersion: 'apps/v1', kind: 'ReplicaSet', name: 'shop', uid: 'rs', controller: true }] });
+  running.put({ ...pod, metadata: { ...pod.metadata, name: 'decoy', uid: 'decoy', ...more } });
+  await expect(reconciler.reconcile('decoy')).rejects.toBe(fault);
+  expect(await pass()).toEqual({ receiptId: 'r' });
+});
+
+it.each([
   ['is removed, if it was to be cut off', {}],
   ['is removed, if it was to be moved', { labels: { 'pod-template-hash': 'h' }, ownerReferences: [{ apiVersion: 'apps/v1', kind: 'ReplicaSet', name: 'shop', uid: 'rs', controller: true }] }],
 ])('a pod that others write without pause, so that no patch gets through, %s', async (_, metadata) => {

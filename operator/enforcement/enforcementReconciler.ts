@@ -20,10 +20,11 @@ import { RESOURCES, type Pod, type ReplicaSet } from '../../kube/kubeObject.js';
 import { whyLeftOut } from '../../kube/largeObjects.js';
 import { isOutline } from '../podCopy.js';
 import type { OperatorMetrics } from '../runtime/metrics.js';
+import { removePod } from '../scheduler/deletePod.js';
 import type { AdmissionBook } from './admissionBook.js';
 import type { ClusterDns } from './clusterDns.js';
 import { changedSince } from './changedSince.js';
-import { decide, STOP_WITHIN_S, TEMPLATE_HASHES, type Seen, type Step } from './decide.js';
+import { decide, isCut, STOP_WITHIN_S, TEMPLATE_HASHES, type Seen, type Step } from './decide.js';
 import { judge, type Judgement, type RunningPod } from './judge.js';
 import type { NetworkPolicy } from './networkPolicies.js';
 import type { NodeRegions } from './nodeRegions.js';
@@ -150,12 +151,13 @@ export class EnforcementReconciler implements Reconciler {
     return this.#inTurn(pod, decide(seen));
   }
 
-  #inTurn({ metadata: { uid } }: Pod, step: Step): Step {
+  #inTurn(pod: Pod, step: Step): Step {
     if (step.do !== 'detach') return step;
-    const first = this.#turns.get(step.controller) ?? uid;
+    const { uid } = pod.metadata;
+    const first = this.#turns.get(turnOf(pod, step)) ?? uid;
     const seen = this.sources.running.get(first);
     if (first !== uid && seen && seen.metadata.labels?.[RUNTIME_LABELS.moving] === undefined) return { do: 'nothing', why: 'another pod of its ReplicaSet has just begun to be moved', againMs: LOOK_SOON_MS };
-    this.#turns.set(step.controller, uid);
+    this.#turns.set(turnOf(pod, step), uid);
     return step;
   }
 
@@ -228,12 +230,11 @@ export class EnforcementReconciler implements Reconciler {
     const { faults, receipt } = await this.sources.journal.carryOut([deed]);
     if (faults.size === 0) return receipt && { step, what: deed.action, receipt };
     const error = faults.get(deed);
-    const isCut = pod.metadata.labels?.[RUNTIME_LABELS.cut] === 'true';
-    if (isCut || !isHindrance(error)) throw error;
+    if (isCut(pod) || !isHindrance(error)) throw error;
     if (step.do === 'cut') return this.#asFarAsNeeded(pod, judgement, { do: 'stop', why: `it cannot be cut off: ${error.code === 'Invalid' ? withoutValues(error.message) : error.message}` });
-    if (step.do !== 'detach') throw error;
-    this.#turns.delete(step.controller);
-    return this.#asFarAsNeeded(pod, judgement, { do: 'cut' });
+    if (step.do !== 'detach' || (step.instead.do !== 'cut' && step.instead.do !== 'stop')) throw error;
+    this.#turns.delete(turnOf(pod, step));
+    return this.#asFarAsNeeded(pod, judgement, step.instead);
   }
 
   /** There is nothing to do when the pod is gone. */
@@ -244,7 +245,7 @@ export class EnforcementReconciler implements Reconciler {
     const removing = (why: string | undefined, options?: object) => ({
       action: `removed pod ${name} from ${pod.spec.nodeName}${why === undefined ? '' : `, for ${why}`}`,
       trace: { ...on, wasDue: deletionTimestamp, has: 'gone' } as const,
-      do: () => this.#delete(pod, options),
+      do: () => removePod(this.sources.api, pod, options),
     });
     switch (step.do) {
       case 'detach': {
@@ -279,20 +280,6 @@ export class EnforcementReconciler implements Reconciler {
     }
   }
 
-  /** With its own grace period, unless it is said otherwise. */
-  async #delete(pod: Pod, options: object = {}): Promise<boolean> {
-    const { name, namespace, uid } = pod.metadata;
-    const remove = () => this.sources.api.delete(RESOURCES.Pod.path(name, namespace), { preconditions: { uid }, ...options });
-    try {
-      // Its kubelet may have filled it, with texts of the tenant's, to the last byte that etcd stores: this label takes more than the time of its deletion.
-      await remove().catch((error: unknown) => (isTooLarge(error) ? this.#patch(pod, { labels: { [RUNTIME_LABELS.region]: null } }).then(remove) : Promise.reject(error)));
-      return true;
-    } catch (error) {
-      if (isKubeError(error, 'NotFound', 'Conflict')) return false;
-      throw error;
-    }
-  }
-
   #show(pod: Pod, judged: { judgement: Judgement; action?: { did: string; receipt?: ReceiptReference } }): void {
     this.sources.running.setJudged(pod.metadata.uid, { pod: pod.metadata.name, ...judged });
     this.sources.found(pod);
@@ -304,6 +291,9 @@ export class EnforcementReconciler implements Reconciler {
     return { quiet };
   }
 }
+
+/** Any pod can name any owner. One that is cut off, and whose move fails again and again, takes no turn from those that are not. */
+const turnOf = (pod: Pod, { controller }: { controller: string }): string => JSON.stringify([pod.metadata.namespace, isCut(pod), controller]);
 
 /** Of this pod or its namespace: to ask again would not help. */
 const isHindrance = (error: unknown): error is KubeError => isKubeError(error, 'Overtaken') || isTooLarge(error) || (isKubeError(error, 'Forbidden', 'Invalid') && isOfObject(error));

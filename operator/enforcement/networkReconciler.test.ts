@@ -25,6 +25,7 @@ function start(set = aPolicySet(), admitted: Record<string, AdmissionFacts> = {}
   let version = 0;
   /** What the watch has told; the same as `policies` unless a test holds it back. */
   const watched = { policies };
+  const others = new Map<string, NetworkPolicy>();
   const api = {
     // As the API server does: fields that an apply does not state stay, those that a merge patch says are null go, and what changes nothing makes no new version.
     patch: async (path: string, type: string, sent: NetworkPolicy) => {
@@ -57,6 +58,7 @@ function start(set = aPolicySet(), admitted: Record<string, AdmissionFacts> = {}
     admissions: { known: (uid: string) => (remembered || read.has(uid) ? admitted[uid] : undefined), of: async (uid: string) => (read.add(uid), admitted[uid]) },
     encClusters: { get: () => undefined },
     networkPolicies: { get: (key: string) => watched.policies.get(key), byIndex: (namespace: string) => [...watched.policies.values()].filter(({ metadata }) => metadata.namespace === namespace) },
+    othersNetworkPolicies: { get: (key: string) => others.get(key) },
     namespaceLabels: (name: string) => namespaces.get(name),
     now: () => Date.now(),
     keptOpen,
@@ -64,7 +66,7 @@ function start(set = aPolicySet(), admitted: Record<string, AdmissionFacts> = {}
     tell: (to: string) => told.push(to),
   } as unknown as NetworkSources);
   const label = (cut: boolean) => running.put({ metadata: { uid: 'p', name: 'p', namespace: 'payments', labels: cut ? { [RUNTIME_LABELS.cut]: 'true' } : {} }, spec: {} } as unknown as Pod);
-  return { api, reconciler, running, gated, inForce, namespaces, label, policies, watched, notices, told, keptOpen, cuts: () => [...policies.keys()].filter((key) => key === `payments/${CUT_POLICY}`) };
+  return { api, reconciler, running, gated, inForce, namespaces, label, policies, others, watched, notices, told, keptOpen, cuts: () => [...policies.keys()].filter((key) => key === `payments/${CUT_POLICY}`) };
 }
 
 const runs = (uid: string) => ({ metadata: { uid, name: uid, namespace: 'payments' }, spec: { nodeName: 'eu-1' } }) as unknown as Pod;
@@ -162,6 +164,22 @@ it.each([
   expect([reconciler.isKeptOpen('payments'), keptOpen.mock.calls]).toEqual([isOpen, isOpen ? [['payments']] : []]);
 });
 
+it.each([
+  ['stays open while the operator’s writes get no answer', 'ours', true, true],
+  ['was made somebody else’s', 'theirs', true, true],
+  ['stays deleted', 'none', true, true],
+  ['is somebody else’s while no pod is cut off', 'theirs', false, false],
+])('that %s counts as open for as long as the watch tells so', (_, whose, isLabelled, isOpen) => {
+  const { reconciler, label, policies, others, keptOpen } = start();
+  label(isLabelled);
+  if (whose !== 'none') (whose === 'ours' ? policies : others).set(`payments/${CUT_POLICY}`, { metadata: { name: CUT_POLICY, namespace: 'payments' }, spec: { podSelector: {}, egress: [{}] } });
+  for (let seconds = 0; seconds <= 20; seconds++, vi.advanceTimersByTime(1_000)) {
+    expect(reconciler.isKeptOpen('payments')).toBe(false);
+    reconciler.seen('payments');
+  }
+  expect([reconciler.isKeptOpen('payments'), keptOpen.mock.calls]).toEqual([isOpen, isOpen ? [['payments']] : []]);
+});
+
 it('counts one edit once, however long the watch takes to tell that it was put right', async () => {
   const { reconciler, label, policies, watched } = start();
   label(true);
@@ -194,6 +212,14 @@ describe('what somebody does to keep NetworkPolicies from being put right', () =
     api.patch = () => Promise.reject(new KubeError('Forbidden', 403, 'exceeded quota'));
     await expect(reconciler.reconcile('payments')).rejects.toThrow('exceeded quota');
     expect([...policies.keys()]).toEqual([]);
+  });
+
+  it('keeps none waiting for long: hundreds that pass for the operator’s', async () => {
+    const junk = Array.from({ length: 200 }, (_, index): [string, NetworkPolicy] => [`payments/j${index}`, { ...open, metadata: { ...open.metadata, name: `j${index}` } }]);
+    const { reconciler, running, policies } = start(undefined, restricted, undefined, new Map(junk));
+    running.put(runs('restricted'));
+    await reconciler.reconcile('payments');
+    expect([policies.has(flows), policies.size]).toEqual([true, 200 - 64 + 1]);
   });
 
   it('keeps none from being made: a webhook that lets no other be deleted', async () => {

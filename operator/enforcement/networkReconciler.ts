@@ -2,7 +2,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { boundedCache } from '../../api/boundedCache.js';
 import type { EncCluster } from '../../api/index.js';
-import { RUNTIME_LABELS } from '../../api/labels.js';
 import { enforcedByNetwork } from '../../api/networkEnforces.js';
 import { hashOfJson } from '../../chain/client/hashOfJson.js';
 import type { ChainClient } from '../../chain/client/types.js';
@@ -25,6 +24,7 @@ import { nextLate, readOwed, toldOf, type NoticeBook, type Owed } from '../notic
 import { isOver } from '../scheduler/decide.js';
 import type { AdmissionBook } from './admissionBook.js';
 import type { ClusterDns } from './clusterDns.js';
+import { isCut } from './decide.js';
 import { NetworkPolicyPending, type NetworkGate, type Written } from './networkGate.js';
 import { answerTo, CUT_POLICY, cutPolicy, flowsPolicyName, labelsAskedFor, LIGHTS_ANNOTATION, nextEnd, nextWindow, NOTICES_ANNOTATION, wantedPolicies, type Answer, type Group, type How, type NetworkPolicy } from './networkPolicies.js';
 import { OpenCuts } from './openCuts.js';
@@ -41,6 +41,7 @@ export interface NetworkSources {
   encClusters: Informer<EncCluster>;
   /** Those that the operator made, indexed by namespace. */
   networkPolicies: Informer<NetworkPolicy>;
+  othersNetworkPolicies: Pick<Informer<NetworkPolicy>, 'get'>;
   namespaceLabels: (name: string) => Record<string, string> | undefined;
   dns?: ClusterDns | undefined;
   gate: NetworkGate;
@@ -169,6 +170,8 @@ const noticesOf = ({ metadata }: NetworkPolicy) => metadata.annotations?.[NOTICE
 
 /** Namespaces. */
 const REMEMBERED = 20_000;
+/** In one pass, and their removal calls for the next: anybody can give thousands our label, and the wanted ones would wait for all. */
+const MOST_REMOVED = 64;
 const LONGEST_WAIT_MS = 24 * 60 * 60_000;
 /** By then the watch has told of a label that was written, or none was. */
 const LABELLED_WITHIN_MS = 10_000;
@@ -195,7 +198,7 @@ export class NetworkReconciler implements Reconciler {
     if (wanted.policies.length + this.#present(namespace).length === 0 && !this.#cutting.has(namespace)) this.#applied.delete(namespace);
     const faults = new Map<string, unknown>();
     const unwanted = this.#present(namespace).filter((policy) => !this.#isCutting(policy) && !wanted.policies.some(({ metadata }) => metadata.name === policy.metadata.name));
-    const changes = unwanted.map((policy) => this.#removal(policy));
+    const changes = unwanted.slice(0, MOST_REMOVED).map((policy) => this.#removal(policy));
     // Each by itself: whoever keeps one from being made or removed, as by a quota, keeps no other.
     for (const policy of wanted.policies) {
       const change = this.#changeTo(policy, this.#live(policy));
@@ -234,12 +237,27 @@ export class NetworkReconciler implements Reconciler {
     await (this.#changeTo(policy, removal ? undefined : this.#live(policy))?.do() ?? this.#keep(policy));
   }
 
+  /** To be called when any NetworkPolicy of the namespace has changed. The time for which its cut is open counts, whatever becomes of the tries to put it right. */
+  seen(namespace: string): void {
+    const { othersNetworkPolicies, running, now } = this.sources;
+    const wanted = cutPolicy(namespace);
+    const live = this.#live(wanted) ?? othersNetworkPolicies.get(keyOf(wanted));
+    const anyCut = running.inNamespace(namespace).some(isCut);
+    if (isDeepStrictEqual(live?.spec, wanted.spec) || !(anyCut || this.#isCutting(wanted))) this.#openCuts.settled(namespace, now());
+    // The first one may be on its way.
+    else if (live || anyCut) this.#countOpen(namespace);
+  }
+
   isKeptOpen(namespace: string): boolean {
     return this.#openCuts.isKeptOpen(namespace);
   }
 
   showFailure(): Promise<void> {
     return Promise.resolve();
+  }
+
+  #countOpen(namespace: string): void {
+    if (this.#openCuts.failed(namespace, this.sources.now())) this.sources.keptOpen(namespace);
   }
 
   #present(namespace: string): NetworkPolicy[] {
@@ -263,7 +281,7 @@ export class NetworkReconciler implements Reconciler {
     const cutting = this.#cutting.get(namespace) ?? 0;
     const isCutting = cutting > this.sources.now();
     if (!isCutting) this.#cutting.delete(namespace);
-    const anyCut = isCutting || running.inNamespace(namespace).some(({ metadata }) => metadata.labels?.[RUNTIME_LABELS.cut] === 'true');
+    const anyCut = isCutting || running.inNamespace(namespace).some(isCut);
     const ends = [nextEnd(groups, time), nextLate(owed, time), groups.length > 0 ? nextWindow(set, time) : undefined, isCutting ? cutting : undefined].filter((end) => end !== undefined);
     return { policies: wantedPolicies(namespace, groups, anyCut, this.sources.dns), asked, nextEnd: ends.length > 0 ? Math.min(...ends) : undefined };
   }
@@ -360,7 +378,7 @@ export class NetworkReconciler implements Reconciler {
       return await this.#takeAway(await this.#made(policy, live), policy);
     } catch (error) {
       const { name, namespace = '' } = policy.metadata;
-      if (name === CUT_POLICY && isOfObject(error) && this.#openCuts.failed(namespace, this.sources.now())) this.sources.keptOpen(namespace);
+      if (name === CUT_POLICY && isOfObject(error)) this.#countOpen(namespace);
       throw error;
     }
   }

@@ -5,7 +5,7 @@ import { boundedCache } from '../../api/boundedCache.js';
 const REMEMBERED = 20_000;
 /** Whoever opens a cut more often within a minute keeps it open, however soon it is put right. */
 const REOPENED_AT_MOST = 2;
-/** So does whoever keeps it from being written for so long in all, as by filling a quota. */
+/** So does whoever keeps it from being as wanted for so long in all, as by filling a quota or by writing it without pause. */
 const UNWRITTEN = { atMostMs: 20_000, withinMs: 600_000 };
 
 export class OpenCuts {
@@ -22,7 +22,7 @@ export class OpenCuts {
     this.#reopened.set(namespace, (this.#reopened.get(namespace) ?? 0) + 1);
   }
 
-  /** The API server did not take it, for what it is or by a rule of its namespace. True when that is once too often. */
+  /** It is seen to be open, or the API server did not take it, for what it is or by a rule of its namespace. True when that is once too often. */
   failed(namespace: string, now: number): boolean {
     const { ms = 0, since = now } = this.#unwritten.get(namespace) ?? {};
     this.#unwritten.set(namespace, { ms, since });

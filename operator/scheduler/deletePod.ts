@@ -1,17 +1,30 @@
 // Deletes one pod that has to make way, never another of its name.
+import { RUNTIME_LABELS } from '../../api/labels.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
-import { isKubeError } from '../../kube/kubeError.js';
+import { isKubeError, isTooLarge } from '../../kube/kubeError.js';
 import { RESOURCES, type Pod } from '../../kube/kubeObject.js';
 import { setPodCondition } from './podCondition.js';
 
-/** With the pod's own grace period. That it did not fail by itself is said first, for the podFailurePolicy of its Job. Rejects with KubeError. */
-export async function deletePod(api: Pick<KubeApi, 'patch' | 'delete'>, pod: Pod, because: { reason: string; message: string }): Promise<void> {
-  const { name, namespace, uid } = pod.metadata;
+type Api = Pick<KubeApi, 'patch' | 'delete'>;
+
+/** With its own grace period, unless `options` say otherwise. False where it is gone already. Rejects with KubeError. */
+export async function removePod(api: Api, { metadata: { name, namespace, uid } }: Pod, options: object = {}): Promise<boolean> {
+  const path = RESOURCES.Pod.path(name, namespace);
+  const remove = () => api.delete(path, { preconditions: { uid }, ...options });
+  // Its kubelet may have filled it, with texts of the tenant's, to the last byte that etcd stores: this label takes more than the time of its deletion.
+  const makeRoom = () => api.patch(path, 'application/merge-patch+json', { metadata: { uid, labels: { [RUNTIME_LABELS.region]: null } } });
+  try {
+    await remove().catch((error: unknown) => (isTooLarge(error) ? makeRoom().then(remove) : Promise.reject(error)));
+    return true;
+  } catch (error) {
+    if (isKubeError(error, 'NotFound', 'Conflict')) return false;
+    throw error;
+  }
+}
+
+/** That it did not fail by itself is said first, for the podFailurePolicy of its Job. Rejects with KubeError. */
+export async function deletePod(api: Api, pod: Pod, because: { reason: string; message: string }): Promise<void> {
   // The webhooks are asked about a pod's status, and may have been on the node that is lost: it goes all the same.
   await setPodCondition(api, pod, { type: 'DisruptionTarget', status: 'True', ...because }).catch(() => undefined);
-  try {
-    await api.delete(RESOURCES.Pod.path(name, namespace), { preconditions: { uid } });
-  } catch (error) {
-    if (!isKubeError(error, 'NotFound', 'Conflict')) throw error;
-  }
+  await removePod(api, pod);
 }
