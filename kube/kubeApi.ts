@@ -10,6 +10,7 @@ import { Gate } from '../api/gate.js';
 import { parseAnswer } from '../api/parseAnswer.js';
 import { readBody, readBytes } from '../api/readBody.js';
 import { settlesWithin } from '../api/settlesWithin.js';
+import { bodyText } from './bodyText.js';
 import { KubeError } from './kubeError.js';
 
 export type Query = Readonly<Record<string, string | number | boolean | undefined>>;
@@ -180,7 +181,7 @@ export class HttpsKubeApi implements KubeApi {
 
   async #open(method: string, path: string, content: { type?: string; body?: unknown; accept?: string }, way: Way = {}): Promise<IncomingMessage> {
     const { signal, agent = this.#agent, sent } = way;
-    const body = content.body === undefined ? undefined : Buffer.from(JSON.stringify(content.body));
+    const body = content.body === undefined ? undefined : Buffer.from(bodyText(content.body, content.type));
     const { headers, ...credentials } = await this.#options();
     const { hostname, port } = this.#server;
     const { timeoutMs = TIMEOUT_MS, mayWrite } = this.options;

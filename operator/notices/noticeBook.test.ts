@@ -1,6 +1,6 @@
 // A notice waits until it is taken, is forgotten with what called for it, and what another leader wrote down is believed only as far as it can be true.
 import { expect, it } from 'vitest';
-import { noticeOf } from './notice.js';
+import { noticeOf, type Notice } from './notice.js';
 import { nextLate, NoticeBook, readOwed, toldOf, TOLD_WITHIN_MS } from './noticeBook.js';
 
 const NOW = 1_000_000_000;
@@ -34,6 +34,24 @@ it('is sent to its own recipient, until it is taken or nothing calls for it', ()
   book.want('payments', [], NOW, nothing);
   book.want('payments', [all[0]!], NOW, nothing);
   expect(waiting()).toEqual(['a']);
+});
+
+it('gains no time by another name, as long as nobody is told', () => {
+  const book = new NoticeBook();
+  const sinces = (now: number, ...notices: Notice[]) => book.want('payments', notices, now, nothing).map(({ since }) => since - NOW);
+  sinces(NOW, notice('a'));
+  expect(sinces(NOW + 5, notice('b'), notice('c', 'https://other.example/'))).toEqual([0, 5]);
+  sinces(NOW + 7, notice('b'), notice('d'));
+  expect(sinces(NOW + 8, notice('d'))).toEqual([0]);
+  book.taken(notice('d'));
+  expect(sinces(NOW + 9, notice('e'))).toEqual([9]);
+});
+
+it('does not wait for all those of another namespace', () => {
+  const book = new NoticeBook();
+  book.want('crowd', ['a', 'b', 'c'].map((name) => notice(name)), NOW, nothing);
+  book.want('payments', [notice('z')], NOW, nothing);
+  expect(book.waitingFor('https://dpo.example/', 2).map(({ sender }) => sender.name)).toEqual(['a', 'z']);
 });
 
 it('reads what it wrote, and not what cannot be', () => {

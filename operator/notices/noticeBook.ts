@@ -47,6 +47,15 @@ export function readOwed(text: string | undefined): ReadonlyMap<string, number> 
   }
 }
 
+const flowOf = ({ to, rule, classification, sourceRegion, destinationRegion }: Notice): string => JSON.stringify([to, rule, classification, sourceRegion, destinationRegion]);
+
+/** What goes untold leaves its time to those of its flow that wait: else a new name for the pod, or for its owner, would gain ten minutes again and again. */
+function handOnTimes(before: ReadonlyMap<string, Owed>, owed: ReadonlyMap<string, Owed>): void {
+  const oldest = new Map<string, number>();
+  for (const [key, { notice, since }] of before) if (since > 0 && !owed.has(key)) oldest.set(flowOf(notice), Math.min(since, oldest.get(flowOf(notice)) ?? since));
+  if (oldest.size > 0) for (const one of owed.values()) one.since = Math.min(one.since, oldest.get(flowOf(one.notice)) ?? Infinity);
+}
+
 export class NoticeBook {
   /** By namespace, then by key. */
   readonly #owed = new Map<string, Map<string, Owed>>();
@@ -65,15 +74,16 @@ export class NoticeBook {
       const other = owed.get(notice.key)?.notice.sender;
       if (!other || notice.sender.admitted < other.admitted) owed.set(notice.key, { notice, since: sinceOf(notice), refused: known?.get(notice.key)?.refused ?? 0 });
     }
+    if (known) handOnTimes(known, owed);
     this.#owed.set(namespace, owed);
     return [...owed.values()];
   }
 
-  /** What this recipient is still to be told, so many at most; what it has refused comes last. */
+  /** What this recipient is still to be told, so many at most; namespaces take turns, and what it has refused comes last. */
   waitingFor(to: string, limit: number): Notice[] {
-    const waiting = [...this.#owed.values()].flatMap((owed) => [...owed.values()].filter(({ notice, since }) => since > 0 && notice.to === to));
+    const waiting = [...this.#owed.values()].flatMap((owed) => [...owed.values()].filter(({ notice, since }) => since > 0 && notice.to === to).map((one, turn) => ({ ...one, turn })));
     return waiting
-      .toSorted((a, b) => a.refused - b.refused)
+      .toSorted((a, b) => a.refused - b.refused || a.turn - b.turn)
       .slice(0, limit)
       .map(({ notice }) => notice);
   }

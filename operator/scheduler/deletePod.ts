@@ -1,9 +1,12 @@
 // Deletes one pod that has to make way, never another of its name.
 import { RUNTIME_LABELS } from '../../api/labels.js';
+import { settlesWithin } from '../../api/settlesWithin.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
 import { isKubeError, isTooLarge } from '../../kube/kubeError.js';
 import { RESOURCES, type Pod } from '../../kube/kubeObject.js';
 import { setPodCondition } from './podCondition.js';
+
+const SAID_WITHIN_MS = 5_000;
 
 type Api = Pick<KubeApi, 'patch' | 'delete'>;
 
@@ -24,7 +27,7 @@ export async function removePod(api: Api, { metadata: { name, namespace, uid } }
 
 /** That it did not fail by itself is said first, for the podFailurePolicy of its Job. Rejects with KubeError. */
 export async function deletePod(api: Api, pod: Pod, because: { reason: string; message: string }): Promise<void> {
-  // The webhooks are asked about a pod's status, and may have been on the node that is lost: it goes all the same.
-  await setPodCondition(api, pod, { type: 'DisruptionTarget', status: 'True', ...because }).catch(() => undefined);
+  // The webhooks are asked about a pod's status, and may have been on the node that is lost; its owner may write it without pause. It goes all the same.
+  await settlesWithin(setPodCondition(api, pod, { type: 'DisruptionTarget', status: 'True', ...because }), SAID_WITHIN_MS);
   await removePod(api, pod);
 }
