@@ -12,7 +12,7 @@ describe('encEnding', () => {
     ['a fault of the program', new TypeError('x is undefined'), 2, expect.stringMatching(/^x is undefined.*please report it$/) as string],
     ['a bad key file', new ChainError('BadKeyFile', 'key file k is malformed'), 2, 'key file k is malformed'],
     ['nobody who answers', new ChainError('Unreachable', 'no validator answered', { faults }), 2, 'no validator answered; are the validators running, and does --endpoints name enough of them?'],
-    ['a key without an account', new ChainError('Unreachable', 'no account', { stored: 'ab', refusal: { code: 'UnknownSender', message: '' } }), 2, expect.stringMatching(/^no account, or .* bpci stake bond .* --amount 1$/) as string],
+    ['a key without an account', new ChainError('Unreachable', 'no account', { stored: 'ab', refusal: { code: 'UnknownSender', message: '' } }), 2, expect.stringMatching(/^no account, or .* bpci stake bond .* --amount 1; if others took it, or that is a lie, it may be executed .* verify ab /) as string],
     ['what too few have stored', new ChainError('Unreachable', 'by 1', { stored: 'ab' }), 2, 'by 1; it may be executed all the same: look with kubectl enc verify ab before you send it again'],
     ['what nobody answered for', new ChainError('Unreachable', 'by 0', { stored: 'ab', faults }), 2, expect.stringMatching(/^by 0; it may be executed .* verify ab .*; are the validators running/) as string],
     ['the genesis of another chain', new ChainError('Unverified', 'no answer verifies'), 2, 'no answer verifies; are --genesis, and --validator-changes if you give them, those of this chain?'],

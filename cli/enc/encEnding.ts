@@ -14,9 +14,11 @@ const CURES: Partial<Record<ChainError['code'], string>> = {
 const NO_ACCOUNT = ', or have somebody open an account for this one: bpci stake bond --key THEIRS --account PUBLIC-KEY --name NAME --amount 1';
 
 function cureOf({ code, details: { stored, refusal, faults = [] } }: ChainError): string {
-  if (refusal?.code === 'UnknownSender') return NO_ACCOUNT;
-  const cure = CURES[code] ?? '';
-  return stored === undefined ? cure : `; it may be executed all the same: look with kubectl enc verify ${stored} before you send it again${faults.length > 0 ? cure : ''}`;
+  const cure = refusal?.code === 'UnknownSender' ? NO_ACCOUNT : (CURES[code] ?? '');
+  if (stored === undefined) return cure;
+  const mayBe = `it may be executed all the same: look with kubectl enc verify ${stored} before you send it again`;
+  if (refusal) return `${cure === NO_ACCOUNT ? cure : ''}; if others took it, or that is a lie, ${mayBe}`;
+  return `; ${mayBe}${faults.length > 0 ? cure : ''}`;
 }
 
 export function encEnding(error: unknown): { exitCode: number; line: string } {

@@ -165,19 +165,30 @@ it.each([
 });
 
 it.each([
-  ['stays open while the operator’s writes get no answer', 'ours', true, true],
-  ['was made somebody else’s', 'theirs', true, true],
-  ['stays deleted', 'none', true, true],
-  ['is somebody else’s while no pod is cut off', 'theirs', false, false],
-])('that %s counts as open for as long as the watch tells so', (_, whose, isLabelled, isOpen) => {
+  ['counts as open while somebody writes it so, and the operator’s writes get no answer', 'ours', CUT_POLICY, true, true],
+  ['so it does when it was made somebody else’s', 'theirs', CUT_POLICY, true, true],
+  ['but not while no pod is cut off', 'theirs', CUT_POLICY, false, false],
+  ['nor by the changes of others, while its own watch may lag', 'ours', 'another', true, false],
+])('%s', (...[, whose, name, isLabelled, isOpen]) => {
   const { reconciler, label, policies, others, keptOpen } = start();
   label(isLabelled);
-  if (whose !== 'none') (whose === 'ours' ? policies : others).set(`payments/${CUT_POLICY}`, { metadata: { name: CUT_POLICY, namespace: 'payments' }, spec: { podSelector: {}, egress: [{}] } });
+  const open = (called: string) => ({ metadata: { name: called, namespace: 'payments' }, spec: { podSelector: {}, egress: [{}] } });
+  (whose === 'ours' ? policies : others).set(`payments/${CUT_POLICY}`, open(CUT_POLICY));
   for (let seconds = 0; seconds <= 20; seconds++, vi.advanceTimersByTime(1_000)) {
     expect(reconciler.isKeptOpen('payments')).toBe(false);
-    reconciler.seen('payments');
+    reconciler.seen(open(name));
   }
   expect([reconciler.isKeptOpen('payments'), keptOpen.mock.calls]).toEqual([isOpen, isOpen ? [['payments']] : []]);
+});
+
+it.each([
+  ['is refused where a webhook opens it', {}, 'Forbidden'],
+  ['is not where that only lets pods ask for names', { ports: [{ port: 53 }] }, undefined],
+])('%s', async (_, rule, code) => {
+  const { api, reconciler } = start();
+  const { patch } = api;
+  api.patch = (path, type, sent) => patch(path, type, { ...sent, spec: { ...sent.spec, egress: [rule] } });
+  expect(await reconciler.cutOff('payments').catch((error: KubeError) => error.code)).toBe(code);
 });
 
 it('counts one edit once, however long the watch takes to tell that it was put right', async () => {

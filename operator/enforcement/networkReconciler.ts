@@ -13,7 +13,7 @@ import type { Informer } from '../../kube/informer.js';
 import type { PassResult, Reconciler } from '../runtime/controller.js';
 import { describeError } from '../../kube/describeError.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
-import { isKubeError, isOfObject, isTooLarge } from '../../kube/kubeError.js';
+import { isKubeError, isOfObject, isTooLarge, KubeError } from '../../kube/kubeError.js';
 import { keyOf, RESOURCES, type Pod } from '../../kube/kubeObject.js';
 import type { OperatorMetrics } from '../runtime/metrics.js';
 import { serverSideApply } from '../../kube/serverSideApply.js';
@@ -28,6 +28,7 @@ import { isCut } from './decide.js';
 import { NetworkPolicyPending, type NetworkGate, type Written } from './networkGate.js';
 import { answerTo, CUT_POLICY, cutPolicy, flowsPolicyName, labelsAskedFor, LIGHTS_ANNOTATION, nextEnd, nextWindow, NOTICES_ANNOTATION, wantedPolicies, type Answer, type Group, type How, type NetworkPolicy } from './networkPolicies.js';
 import { OpenCuts } from './openCuts.js';
+import { letsThrough } from './openedBy.js';
 import { relabelled, withLabels } from './podLabels.js';
 import type { RunningPods } from './runningPods.js';
 
@@ -237,15 +238,14 @@ export class NetworkReconciler implements Reconciler {
     await (this.#changeTo(policy, removal ? undefined : this.#live(policy))?.do() ?? this.#keep(policy));
   }
 
-  /** To be called when any NetworkPolicy of the namespace has changed. The time for which its cut is open counts, whatever becomes of the tries to put it right. */
-  seen(namespace: string): void {
+  /** To be called with each NetworkPolicy that has changed. The time for which somebody writes a cut that is not as wanted counts, whatever becomes of the tries to put it right. */
+  seen({ metadata: { name, namespace = '' } }: NetworkPolicy): void {
     const { othersNetworkPolicies, running, now } = this.sources;
     const wanted = cutPolicy(namespace);
-    const live = this.#live(wanted) ?? othersNetworkPolicies.get(keyOf(wanted));
-    const anyCut = running.inNamespace(namespace).some(isCut);
-    if (isDeepStrictEqual(live?.spec, wanted.spec) || !(anyCut || this.#isCutting(wanted))) this.#openCuts.settled(namespace, now());
-    // The first one may be on its way.
-    else if (live || anyCut) this.#countOpen(namespace);
+    const live = name === CUT_POLICY ? (this.#live(wanted) ?? othersNetworkPolicies.get(keyOf(wanted))) : undefined;
+    if (!live) return;
+    if (isDeepStrictEqual(live.spec, wanted.spec)) this.#openCuts.settled(namespace, now());
+    else if (this.#isCutting(live) || running.inNamespace(namespace).some(isCut)) this.#countOpen(namespace);
   }
 
   isKeptOpen(namespace: string): boolean {
@@ -374,10 +374,12 @@ export class NetworkReconciler implements Reconciler {
   }
 
   async #put(policy: NetworkPolicy, live: NetworkPolicy | undefined): Promise<NetworkPolicy> {
+    const { name, namespace = '' } = policy.metadata;
     try {
-      return await this.#takeAway(await this.#made(policy, live), policy);
+      const stored = await this.#takeAway(await this.#made(policy, live), policy);
+      if (name === CUT_POLICY && letsThrough(stored, this.sources.dns)) throw new KubeError('Forbidden', 403, `rules are added to NetworkPolicy ${CUT_POLICY} as it is written, as by a mutating webhook: exempt it`);
+      return stored;
     } catch (error) {
-      const { name, namespace = '' } = policy.metadata;
       if (name === CUT_POLICY && isOfObject(error)) this.#countOpen(namespace);
       throw error;
     }

@@ -19,14 +19,16 @@ function rulesOf({ spec }: NetworkPolicy, type: 'Ingress' | 'Egress'): Rule[] {
 /** Nearly every namespace lets all its pods ask for names. */
 const onlyAsksForNames = ({ ports = [] }: Rule, names: readonly unknown[]) => ports.length > 0 && ports.every(({ port, endPort = port }) => names.includes(port) && endPort === port);
 
+/** Whether it allows the pods that it selects more than to ask for names. */
+export const letsThrough = (policy: NetworkPolicy, dns = USUAL_DNS): boolean =>
+  rulesOf(policy, 'Ingress').length > 0 || rulesOf(policy, 'Egress').some((rule) => !onlyAsksForNames(rule, [...USUAL_DNS.ports, ...dns.ports]));
+
 /**
  * Its name; `policies`: all in the pod's namespace, for anybody can give his own the operator's label. The operator's open nothing that is cut, and
  * the one that cuts is put right when somebody adds to it. `dns`: who answers for names.
  */
 export function openedBy({ metadata }: Pod, policies: readonly NetworkPolicy[], dns = USUAL_DNS): string | undefined {
   const labels = { ...metadata.labels, [RUNTIME_LABELS.cut]: 'true' };
-  const opens = (policy: NetworkPolicy) =>
-    selects(policy.spec['podSelector'] as LabelSelector, labels) &&
-    (rulesOf(policy, 'Ingress').length > 0 || rulesOf(policy, 'Egress').some((rule) => !onlyAsksForNames(rule, [...USUAL_DNS.ports, ...dns.ports])));
+  const opens = (policy: NetworkPolicy) => selects(policy.spec['podSelector'] as LabelSelector, labels) && letsThrough(policy, dns);
   return policies.find((policy) => policy.metadata.name !== CUT_POLICY && opens(policy))?.metadata.name;
 }

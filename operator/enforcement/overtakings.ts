@@ -21,7 +21,7 @@ export class Overtakings {
   /** Settles as the patch that gives the pod this label. Rejects with KubeError 'Overtaken' where that is given up; it may have been done just before. */
   async during<T>(uid: string, label: string, patch: (signal: AbortSignal) => Promise<T>): Promise<T> {
     const key = `${uid} ${label}`;
-    const hasStalled = this.#stalled.delete(key);
+    const hasStalled = this.#stalled.has(key) && this.#stalled.delete(key);
     const [began, giveUp] = [performance.now(), new AbortController()];
     const versions = new Set([this.running.get(uid)?.metadata.resourceVersion]);
     const patching = patch(giveUp.signal);

@@ -42,9 +42,9 @@ it('gains no time by another name, as long as nobody is told', () => {
   sinces(NOW, notice('a'));
   expect(sinces(NOW + 5, notice('b'), notice('c', 'https://other.example/'))).toEqual([0, 5]);
   sinces(NOW + 7, notice('b'), notice('d'));
-  expect(sinces(NOW + 8, notice('d'))).toEqual([0]);
+  expect(sinces(NOW + 8, notice('d'), notice('e'))).toEqual([0, 0]);
   book.taken(notice('d'));
-  expect(sinces(NOW + 9, notice('e'))).toEqual([9]);
+  expect(sinces(NOW + 9, notice('e'), notice('f'))).toEqual([8, 9]);
 });
 
 it('does not wait for all those of another namespace', () => {

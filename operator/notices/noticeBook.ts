@@ -8,6 +8,8 @@ export interface Owed {
   notice: Notice;
   /** ms since the epoch; 0 when it was taken. */
   since: number;
+  /** When it was first called for; `since` may be that of one before it. */
+  first: number;
   /** How often it was refused. */
   refused: number;
 }
@@ -72,7 +74,7 @@ export class NoticeBook {
     const owed = new Map<string, Owed>();
     for (const notice of notices) {
       const other = owed.get(notice.key)?.notice.sender;
-      if (!other || notice.sender.admitted < other.admitted) owed.set(notice.key, { notice, since: sinceOf(notice), refused: known?.get(notice.key)?.refused ?? 0 });
+      if (!other || notice.sender.admitted < other.admitted) owed.set(notice.key, { notice, since: sinceOf(notice), first: known?.get(notice.key)?.first ?? sinceOf(notice), refused: known?.get(notice.key)?.refused ?? 0 });
     }
     if (known) handOnTimes(known, owed);
     this.#owed.set(namespace, owed);
@@ -90,6 +92,8 @@ export class NoticeBook {
 
   taken(notice: Notice): void {
     this.#change(notice, () => ({ since: 0 }));
+    // Its recipient knows of the flow now, and the others have their own ten minutes.
+    for (const one of this.#owed.get(notice.sender.namespace)?.values() ?? []) if (one.since > 0 && one.since < one.first && flowOf(one.notice) === flowOf(notice)) one.since = one.first;
   }
 
   refused(notice: Notice): void {
