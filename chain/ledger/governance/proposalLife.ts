@@ -1,4 +1,5 @@
 // A proposal's way: voted on, closed and counted, held by its timelock, carried out; deposits of those that fail go to the insurance fund (agreement 5.2).
+import { cutText } from '../../../receipts/write/buildStatement.js';
 import { governanceKeys, type ProposalRecord, type ProposalState } from '../../governanceTypes.js';
 import { move } from '../accounts/money.js';
 import { schedule, unschedule } from '../due/due.js';
@@ -86,7 +87,8 @@ function waitForSet(state: Overlay, record: ProposalRecord, since: number): Prop
 }
 
 export function endProposal(state: Overlay, record: ProposalRecord, to: ProposalState, outcome: string): ProposalRecord {
-  const ended: ProposalRecord = { ...record, state: to, deposit: 0, outcome };
+  // A refusal may quote half a character.
+  const ended: ProposalRecord = { ...record, state: to, deposit: 0, outcome: cutText(outcome, Infinity) };
   writeProposal(state, ended);
   state.write(governanceKeys.openProposals, { ids: openProposals(state).filter((id) => id !== record.id) });
   return ended;

@@ -1,9 +1,10 @@
 // A chain that ran by version 1 goes on by version 2: what was written before is read by the rules of after.
 import { beforeEach, describe, expect, it } from 'vitest';
 import { canonicalJson } from '../../../crypto/canonicalJson.js';
+import { governanceKeys } from '../../governanceTypes.js';
 import { stateKeys, type Payloads } from '../../types.js';
 import { ARBITRATORS, DAY, GovernedChain } from '../testing/governedChain.js';
-import { nodeCommit, podFacts } from '../testing/samplePayloads.js';
+import { nodeCommit, podFacts, rulePut } from '../testing/samplePayloads.js';
 import { BPI, keyOf } from '../testing/testGenesis.js';
 import { policyPointer, policySetAt } from '../policySet/policySet.js';
 
@@ -41,6 +42,31 @@ describe('pods that were placed before', () => {
     expect(chain.place('pod-1').code).toBe('Waiting');
     switchToVersion2();
     expect(chain.place('pod-1', { attempt: 2 }).code).toBe('Placed');
+  });
+});
+
+describe('what is due after it', () => {
+  /** Returns its id, and what lets its timelock pass. */
+  function passedRule(ports: string) {
+    const spec = { ...rulePut().spec, light: 'Yellow' as const, obligations: [{ type: 'encrypt' as const, parameters: { ports } }] };
+    const { transactionId: id } = chain.propose({ kind: 'PolicyChange', changes: [{ do: 'putRule', name: 'r', spec }] });
+    chain.vote(id, [0, 1, 2]);
+    switchToVersion2();
+    chain.pass(chain.proposal(id).closesAt - chain.header.timestamp);
+    return { id, whenDue: () => chain.pass(chain.proposal(id).executesAt! - chain.header.timestamp) };
+  }
+
+  it('fails by the new rules, though the refusal quotes half a character', () => {
+    const { id, whenDue } = passedRule(`${'4'.repeat(77)}🔒xxxx`);
+    whenDue();
+    expect(chain.proposal(id)).toMatchObject({ state: 'Failed', outcome: expect.stringContaining('4\ufffd') as string });
+  });
+
+  it('halts no chain where its record cannot be written', () => {
+    const { id, whenDue } = passedRule('443');
+    chain.state.apply([[governanceKeys.proposal(id), JSON.stringify({ ...chain.proposal(id), title: '\ud83d' })]]);
+    expect(whenDue).toThrow('half a surrogate pair');
+    expect(chain.pass(DAY).map(({ operationType }) => operationType)).not.toContain('proposal.execute');
   });
 });
 
