@@ -165,7 +165,7 @@ it.each([
 });
 
 it.each([
-  ['counts as open while somebody writes it so, and the operator’s writes get no answer', 'ours', CUT_POLICY, true, true],
+  ['counts as open when somebody has written it so, and the operator’s writes get no answer', 'ours', CUT_POLICY, true, true],
   ['so it does when it was made somebody else’s', 'theirs', CUT_POLICY, true, true],
   ['but not while no pod is cut off', 'theirs', CUT_POLICY, false, false],
   ['nor by the changes of others, while its own watch may lag', 'ours', 'another', true, false],
@@ -174,11 +174,20 @@ it.each([
   label(isLabelled);
   const open = (called: string) => ({ metadata: { name: called, namespace: 'payments' }, spec: { podSelector: {}, egress: [{}] } });
   (whose === 'ours' ? policies : others).set(`payments/${CUT_POLICY}`, open(CUT_POLICY));
-  for (let seconds = 0; seconds <= 20; seconds++, vi.advanceTimersByTime(1_000)) {
-    expect(reconciler.isKeptOpen('payments')).toBe(false);
-    reconciler.seen(open(name));
-  }
+  reconciler.seen(open(name));
+  vi.advanceTimersByTime(19_000);
+  expect(reconciler.isKeptOpen('payments')).toBe(false);
+  vi.advanceTimersByTime(1_000);
   expect([reconciler.isKeptOpen('payments'), keptOpen.mock.calls]).toEqual([isOpen, isOpen ? [['payments']] : []]);
+});
+
+it.each([true, false])('somebody else’s of its name counts as open from when a pod is to be cut off, where the write stalls: %s', async (stalls) => {
+  const { api, reconciler, others } = start();
+  others.set(`payments/${CUT_POLICY}`, { metadata: { name: CUT_POLICY, namespace: 'payments' }, spec: { podSelector: {}, egress: [{}] } });
+  if (stalls) api.patch = () => new Promise(() => undefined);
+  void reconciler.cutOff('payments');
+  await vi.advanceTimersByTimeAsync(20_000);
+  expect(reconciler.isKeptOpen('payments')).toBe(stalls);
 });
 
 it.each([

@@ -185,7 +185,7 @@ export class NetworkReconciler implements Reconciler {
   readonly #cutting = new Map<string, number>();
   /** By namespace, the removal of its cut, of which the watch may not have told yet. */
   readonly #uncutting = boundedCache<Promise<unknown>>(REMEMBERED, { ttl: LABELLED_WITHIN_MS });
-  readonly #openCuts = new OpenCuts();
+  readonly #openCuts = new OpenCuts((namespace) => this.#countOpen(namespace));
   #book: QuestionBook | undefined;
 
   constructor(private readonly sources: NetworkSources) {}
@@ -232,10 +232,12 @@ export class NetworkReconciler implements Reconciler {
   async cutOff(namespace: string): Promise<void> {
     this.#cutting.set(namespace, this.sources.now() + LABELLED_WITHIN_MS);
     const policy = cutPolicy(namespace);
+    this.seen(policy);
     const removal = this.#uncutting.get(namespace);
     await removal;
     // The pod's receipt tells of it.
     await (this.#changeTo(policy, removal ? undefined : this.#live(policy))?.do() ?? this.#keep(policy));
+    this.#openCuts.settled(namespace, this.sources.now());
   }
 
   /** To be called with each NetworkPolicy that has changed. The time for which somebody writes a cut that is not as wanted counts, whatever becomes of the tries to put it right. */

@@ -7,12 +7,17 @@ const REMEMBERED = 20_000;
 const REOPENED_AT_MOST = 2;
 /** So does whoever keeps it from being as wanted for so long in all, as by filling a quota or by writing it without pause. */
 const UNWRITTEN = { atMostMs: 20_000, withinMs: 600_000 };
+const LOOK_EVERY_MS = 2_000;
 
 export class OpenCuts {
   /** How often it was put right since the first time in a minute. */
   readonly #reopened = boundedCache<number>(REMEMBERED, { ttl: 60_000, noUpdateTTL: true });
   /** For how long it could not be written before, and since when it cannot be now. */
   readonly #unwritten = boundedCache<{ ms: number; since?: number | undefined }>(REMEMBERED, { ttl: UNWRITTEN.withinMs, noUpdateTTL: true });
+  readonly #timed = new Set<string>();
+
+  /** `stillOpen` is called now and then until it is settled: one write can stall all that follow, and nothing else would tell. */
+  constructor(private readonly stillOpen: (namespace: string) => void = () => undefined) {}
 
   isKeptOpen(namespace: string): boolean {
     return (this.#reopened.get(namespace) ?? 0) > REOPENED_AT_MOST;
@@ -26,6 +31,7 @@ export class OpenCuts {
   failed(namespace: string, now: number): boolean {
     const { ms = 0, since = now } = this.#unwritten.get(namespace) ?? {};
     this.#unwritten.set(namespace, { ms, since });
+    this.#lookAgain(namespace);
     if (ms + now - since < UNWRITTEN.atMostMs || this.isKeptOpen(namespace)) return false;
     this.#reopened.set(namespace, Infinity);
     return true;
@@ -35,5 +41,14 @@ export class OpenCuts {
   settled(namespace: string, now: number): void {
     const { ms = 0, since } = this.#unwritten.get(namespace) ?? {};
     if (since !== undefined) this.#unwritten.set(namespace, { ms: ms + now - since });
+  }
+
+  #lookAgain(namespace: string): void {
+    if (this.#timed.has(namespace)) return;
+    this.#timed.add(namespace);
+    setTimeout(() => {
+      this.#timed.delete(namespace);
+      if (this.#unwritten.get(namespace)?.since !== undefined) this.stillOpen(namespace);
+    }, LOOK_EVERY_MS).unref();
   }
 }
