@@ -160,6 +160,7 @@ it.each([
   for (let times = 0; times < 5; times++) await expect(reconciler.cutOff('payments')).rejects.toBe(fault);
   expect(reconciler.isKeptOpen('payments')).toBe(false);
   vi.advanceTimersByTime(20_000);
+  expect(keptOpen, 'before a try has failed again').not.toHaveBeenCalled();
   await expect(reconciler.reconcile('payments')).rejects.toBe(fault);
   expect([reconciler.isKeptOpen('payments'), keptOpen.mock.calls]).toEqual([isOpen, isOpen ? [['payments']] : []]);
 });

@@ -185,7 +185,7 @@ export class NetworkReconciler implements Reconciler {
   readonly #cutting = new Map<string, number>();
   /** By namespace, the removal of its cut, of which the watch may not have told yet. */
   readonly #uncutting = boundedCache<Promise<unknown>>(REMEMBERED, { ttl: LABELLED_WITHIN_MS });
-  readonly #openCuts = new OpenCuts((namespace) => this.#countOpen(namespace));
+  readonly #openCuts = new OpenCuts();
   #book: QuestionBook | undefined;
 
   constructor(private readonly sources: NetworkSources) {}
@@ -240,14 +240,16 @@ export class NetworkReconciler implements Reconciler {
     this.#openCuts.settled(namespace, this.sources.now());
   }
 
-  /** To be called with each NetworkPolicy that has changed. The time for which somebody writes a cut that is not as wanted counts, whatever becomes of the tries to put it right. */
+  /** To be called with each NetworkPolicy that has changed. The time for which a cut stays as somebody edited it counts, whatever becomes of the tries to put it right. */
   seen({ metadata: { name, namespace = '' } }: NetworkPolicy): void {
     const { othersNetworkPolicies, running, now } = this.sources;
     const wanted = cutPolicy(namespace);
     const live = name === CUT_POLICY ? (this.#live(wanted) ?? othersNetworkPolicies.get(keyOf(wanted))) : undefined;
     if (!live) return;
-    if (isDeepStrictEqual(live.spec, wanted.spec)) this.#openCuts.settled(namespace, now());
-    else if (this.#isCutting(live) || running.inNamespace(namespace).some(isCut)) this.#countOpen(namespace);
+    if (isDeepStrictEqual(live.spec, wanted.spec)) return this.#openCuts.settled(namespace, now());
+    if (!this.#cutting.has(namespace) && !running.inNamespace(namespace).some(isCut)) return;
+    this.#countOpen(namespace);
+    this.#openCuts.lookAgain(namespace, () => this.seen(wanted));
   }
 
   isKeptOpen(namespace: string): boolean {
@@ -383,6 +385,7 @@ export class NetworkReconciler implements Reconciler {
       return stored;
     } catch (error) {
       if (name === CUT_POLICY && isOfObject(error)) this.#countOpen(namespace);
+      else this.seen(policy);
       throw error;
     }
   }

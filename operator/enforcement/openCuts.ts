@@ -14,10 +14,7 @@ export class OpenCuts {
   readonly #reopened = boundedCache<number>(REMEMBERED, { ttl: 60_000, noUpdateTTL: true });
   /** For how long it could not be written before, and since when it cannot be now. */
   readonly #unwritten = boundedCache<{ ms: number; since?: number | undefined }>(REMEMBERED, { ttl: UNWRITTEN.withinMs, noUpdateTTL: true });
-  readonly #timed = new Set<string>();
-
-  /** `stillOpen` is called now and then until it is settled: one write can stall all that follow, and nothing else would tell. */
-  constructor(private readonly stillOpen: (namespace: string) => void = () => undefined) {}
+  readonly #timers = new Map<string, NodeJS.Timeout>();
 
   isKeptOpen(namespace: string): boolean {
     return (this.#reopened.get(namespace) ?? 0) > REOPENED_AT_MOST;
@@ -31,7 +28,6 @@ export class OpenCuts {
   failed(namespace: string, now: number): boolean {
     const { ms = 0, since = now } = this.#unwritten.get(namespace) ?? {};
     this.#unwritten.set(namespace, { ms, since });
-    this.#lookAgain(namespace);
     if (ms + now - since < UNWRITTEN.atMostMs || this.isKeptOpen(namespace)) return false;
     this.#reopened.set(namespace, Infinity);
     return true;
@@ -39,16 +35,15 @@ export class OpenCuts {
 
   /** It is as wanted, or none is wanted. */
   settled(namespace: string, now: number): void {
+    clearTimeout(this.#timers.get(namespace));
+    this.#timers.delete(namespace);
     const { ms = 0, since } = this.#unwritten.get(namespace) ?? {};
     if (since !== undefined) this.#unwritten.set(namespace, { ms: ms + now - since });
   }
 
-  #lookAgain(namespace: string): void {
-    if (this.#timed.has(namespace)) return;
-    this.#timed.add(namespace);
-    setTimeout(() => {
-      this.#timed.delete(namespace);
-      if (this.#unwritten.get(namespace)?.since !== undefined) this.stillOpen(namespace);
-    }, LOOK_EVERY_MS).unref();
+  /** Calls `look` soon, unless it is settled or kept open by then: one edit can stall all writes that follow, and nothing else would tell. */
+  lookAgain(namespace: string, look: () => void): void {
+    if (this.#timers.has(namespace) || this.isKeptOpen(namespace)) return;
+    this.#timers.set(namespace, setTimeout(() => this.#timers.delete(namespace) && look(), LOOK_EVERY_MS).unref());
   }
 }

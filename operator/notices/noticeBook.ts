@@ -35,7 +35,7 @@ const WRITTEN = 4_000;
 /** Undefined where there is nobody to tell. */
 export function toldOf(owed: readonly Owed[], now: number): Told | undefined {
   if (owed.length === 0) return undefined;
-  const entries = owed.slice(0, WRITTEN).map(({ notice, since }) => [notice.key, since] as const);
+  const entries = owed.slice(0, WRITTEN).map(({ notice, since, first }) => [notice.key, since === 0 ? 0 : first] as const);
   return { late: owed.filter((one) => isLate(one, now)).map(({ notice }) => notice), written: JSON.stringify(Object.fromEntries(entries.toSorted(([a], [b]) => (a < b ? -1 : 1)))) };
 }
 
