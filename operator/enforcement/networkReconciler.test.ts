@@ -70,6 +70,7 @@ function start(set = aPolicySet(), admitted: Record<string, AdmissionFacts> = {}
 }
 
 const runs = (uid: string) => ({ metadata: { uid, name: uid, namespace: 'payments' }, spec: { nodeName: 'eu-1' } }) as unknown as Pod;
+const opened = (name: string) => ({ metadata: { name, namespace: 'payments' }, spec: { podSelector: {}, egress: [{}] } });
 
 it('stays until the label is seen, and as long as it is there', async () => {
   const { reconciler, label, cuts } = start();
@@ -173,20 +174,20 @@ it.each([
 ])('%s', (...[, whose, name, isLabelled, isOpen]) => {
   const { reconciler, label, policies, others, keptOpen } = start();
   label(isLabelled);
-  const open = (called: string) => ({ metadata: { name: called, namespace: 'payments' }, spec: { podSelector: {}, egress: [{}] } });
-  (whose === 'ours' ? policies : others).set(`payments/${CUT_POLICY}`, open(CUT_POLICY));
-  reconciler.seen(open(name));
+  (whose === 'ours' ? policies : others).set(`payments/${CUT_POLICY}`, opened(CUT_POLICY));
+  reconciler.seen(opened(name));
   vi.advanceTimersByTime(19_000);
   expect(reconciler.isKeptOpen('payments')).toBe(false);
   vi.advanceTimersByTime(1_000);
   expect([reconciler.isKeptOpen('payments'), keptOpen.mock.calls]).toEqual([isOpen, isOpen ? [['payments']] : []]);
 });
 
-it.each([true, false])('somebody else’s of its name counts as open from when a pod is to be cut off, where the write stalls: %s', async (stalls) => {
-  const { api, reconciler, others } = start();
-  others.set(`payments/${CUT_POLICY}`, { metadata: { name: CUT_POLICY, namespace: 'payments' }, spec: { podSelector: {}, egress: [{}] } });
+it.each([['cutOff', true], ['cutOff', false], ['reconcile', true], ['reconcile', false]] as const)('somebody else’s of its name counts as open from %s on, where the write stalls: %s', async (call, stalls) => {
+  const { api, reconciler, others, label } = start();
+  label(call === 'reconcile');
+  others.set(`payments/${CUT_POLICY}`, opened(CUT_POLICY));
   if (stalls) api.patch = () => new Promise(() => undefined);
-  void reconciler.cutOff('payments');
+  void reconciler[call]('payments');
   await vi.advanceTimersByTimeAsync(20_000);
   expect(reconciler.isKeptOpen('payments')).toBe(stalls);
 });
@@ -195,8 +196,7 @@ it.each([
   ['is refused where a webhook opens it', {}, 'Forbidden'],
   ['is not where that only lets pods ask for names', { ports: [{ port: 53 }] }, undefined],
 ])('%s', async (_, rule, code) => {
-  const { api, reconciler } = start();
-  const { patch } = api;
+  const { api, api: { patch }, reconciler } = start();
   api.patch = (path, type, sent) => patch(path, type, { ...sent, spec: { ...sent.spec, egress: [rule] } });
   expect(await reconciler.cutOff('payments').catch((error: KubeError) => error.code)).toBe(code);
 });

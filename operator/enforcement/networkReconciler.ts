@@ -193,6 +193,8 @@ export class NetworkReconciler implements Reconciler {
   async reconcile(namespace: string): Promise<PassResult> {
     // It is gone, and its NetworkPolicies go with it; or the watch lags, and it may well be enforced.
     if (!this.sources.namespaceLabels(namespace) && this.#present(namespace).length > 0) return { quiet: 'the namespace is not known' };
+    // It may have been edited while the pass before went on, which ended the count.
+    this.seen(cutPolicy(namespace));
     const set = this.sources.client.policySet();
     const wanted = await this.#wanted(namespace, set);
     // Those that go with their namespace are not removed from here.
