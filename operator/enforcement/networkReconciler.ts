@@ -28,7 +28,7 @@ import { isCut } from './decide.js';
 import { NetworkPolicyPending, type NetworkGate, type Written } from './networkGate.js';
 import { answerTo, CUT_POLICY, cutPolicy, flowsPolicyName, labelsAskedFor, LIGHTS_ANNOTATION, nextEnd, nextWindow, NOTICES_ANNOTATION, wantedPolicies, type Answer, type Group, type How, type NetworkPolicy } from './networkPolicies.js';
 import { OpenCuts } from './openCuts.js';
-import { letsThrough } from './openedBy.js';
+import { cuts } from './openedBy.js';
 import { relabelled, withLabels } from './podLabels.js';
 import type { RunningPods } from './runningPods.js';
 
@@ -248,7 +248,7 @@ export class NetworkReconciler implements Reconciler {
     const wanted = cutPolicy(namespace);
     const live = name === CUT_POLICY ? (this.#live(wanted) ?? othersNetworkPolicies.get(keyOf(wanted))) : undefined;
     if (!live) return;
-    if (isDeepStrictEqual(live.spec, wanted.spec)) return this.#openCuts.settled(namespace, now());
+    if (cuts(live, this.sources.dns)) return this.#openCuts.settled(namespace, now());
     if (!this.#cutting.has(namespace) && !running.inNamespace(namespace).some(isCut)) return;
     this.#countOpen(namespace);
     this.#openCuts.lookAgain(namespace, () => this.seen(wanted));
@@ -383,7 +383,7 @@ export class NetworkReconciler implements Reconciler {
     const { name, namespace = '' } = policy.metadata;
     try {
       const stored = await this.#takeAway(await this.#made(policy, live), policy);
-      if (name === CUT_POLICY && letsThrough(stored, this.sources.dns)) throw new KubeError('Forbidden', 403, `rules are added to NetworkPolicy ${CUT_POLICY} as it is written, as by a mutating webhook: exempt it`);
+      if (name === CUT_POLICY && !cuts(stored, this.sources.dns)) throw new KubeError('Forbidden', 403, `NetworkPolicy ${CUT_POLICY} is opened as it is written, as by a mutating webhook: exempt it`);
       return stored;
     } catch (error) {
       if (name === CUT_POLICY && isOfObject(error)) this.#countOpen(namespace);

@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import type { Pod } from '../../kube/kubeObject.js';
 import { cutPolicy, MANAGED, type NetworkPolicy, wantedPolicies } from './networkPolicies.js';
-import { openedBy } from './openedBy.js';
+import { cuts, openedBy } from './openedBy.js';
 
 const pod = { metadata: { name: 'a', namespace: 'payments', uid: 'a', labels: { app: 'shop' } }, spec: {} } as Pod;
 
@@ -35,4 +35,15 @@ it('may pass for one of the operator’s, which themselves open nothing that is 
   expect(openedBy(its, ours)).toBeUndefined();
   const theirs: NetworkPolicy = { metadata: { name: 'enc-flows-public-us', labels: MANAGED }, spec: { podSelector: {}, egress: [{}] } };
   expect(openedBy(its, [...ours, theirs])).toBe('enc-flows-public-us');
+});
+
+it.each<[string, object, boolean]>([
+  ['nothing', {}, true],
+  ['a rule for names', { egress: [{ ports: [{ port: 53 }] }] }, true],
+  ['any other rule', { ingress: [{}] }, false],
+  ['another selector', { podSelector: { matchLabels: { no: 'body' } } }, false],
+  ['one direction', { policyTypes: ['Ingress'] }, false],
+])('whether the cut still cuts with %s', (_, changed, expected) => {
+  const cut = cutPolicy('payments');
+  expect(cuts({ ...cut, spec: { ...cut.spec, ...changed } })).toBe(expected);
 });

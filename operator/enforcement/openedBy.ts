@@ -1,10 +1,11 @@
 // Whose NetworkPolicy opens what a cut closes: they add up, so one that allows anything to a pod that is cut off undoes the cut. Pure.
+import { isDeepStrictEqual } from 'node:util';
 import type { LabelSelector } from '../../api/index.js';
 import { RUNTIME_LABELS } from '../../api/labels.js';
 import { selects } from '../../policy/labelSelector.js';
 import type { Pod } from '../../kube/kubeObject.js';
-import { USUAL_DNS } from './clusterDns.js';
-import { CUT_POLICY, type NetworkPolicy } from './networkPolicies.js';
+import { USUAL_DNS, type ClusterDns } from './clusterDns.js';
+import { CUT_POLICY, cutPolicy, type NetworkPolicy } from './networkPolicies.js';
 
 interface Rule {
   ports?: { port?: number | string; endPort?: number }[];
@@ -20,8 +21,12 @@ function rulesOf({ spec }: NetworkPolicy, type: 'Ingress' | 'Egress'): Rule[] {
 const onlyAsksForNames = ({ ports = [] }: Rule, names: readonly unknown[]) => ports.length > 0 && ports.every(({ port, endPort = port }) => names.includes(port) && endPort === port);
 
 /** Whether it allows the pods that it selects more than to ask for names. */
-export const letsThrough = (policy: NetworkPolicy, dns = USUAL_DNS): boolean =>
+const letsThrough = (policy: NetworkPolicy, dns: ClusterDns): boolean =>
   rulesOf(policy, 'Ingress').length > 0 || rulesOf(policy, 'Egress').some((rule) => !onlyAsksForNames(rule, [...USUAL_DNS.ports, ...dns.ports]));
+
+/** Whether it does what the operator's cut is for: somebody's webhook may add to every policy that pods can ask for names. */
+export const cuts = (policy: NetworkPolicy, dns = USUAL_DNS): boolean =>
+  Object.entries(cutPolicy('').spec).every(([member, value]) => isDeepStrictEqual(policy.spec[member], value)) && !letsThrough(policy, dns);
 
 /**
  * Its name; `policies`: all in the pod's namespace, for anybody can give his own the operator's label. The operator's open nothing that is cut, and
