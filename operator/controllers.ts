@@ -206,7 +206,7 @@ export function createControllers(parts: Parts) {
   const networkReconciler: NetworkReconciler = new NetworkReconciler({ ...parts, ...informers, namespaceLabels, gate, notices: noticeBook, tell, keptOpen });
   const networks = begin(new Controller(networkReconciler, logger, metrics, { workers: WORKERS.networks }));
   const allPolicies = [informers.networkPolicies, informers.othersNetworkPolicies];
-  for (const some of allPolicies) some.onChange(({ object }) => networkReconciler.seen(object));
+  for (const some of allPolicies) some.onChange(({ object }) => networkReconciler.seen(object, true));
   const enforcementReconciler = new EnforcementReconciler({
     ...parts,
     namespaceLabels,

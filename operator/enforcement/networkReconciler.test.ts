@@ -169,13 +169,14 @@ it.each([
 it.each([
   ['counts as open when somebody has written it so, and the operator’s writes get no answer', 'ours', CUT_POLICY, true, true],
   ['so it does when it was made somebody else’s', 'theirs', CUT_POLICY, true, true],
+  ['or deleted', 'nobody’s', CUT_POLICY, true, true],
   ['but not while no pod is cut off', 'theirs', CUT_POLICY, false, false],
   ['nor by the changes of others, while its own watch may lag', 'ours', 'another', true, false],
 ])('%s', (...[, whose, name, isLabelled, isOpen]) => {
   const { reconciler, label, policies, others, keptOpen } = start();
   label(isLabelled);
-  (whose === 'ours' ? policies : others).set(`payments/${CUT_POLICY}`, opened(CUT_POLICY));
-  reconciler.seen(opened(name));
+  ({ ours: policies, theirs: others })[whose]?.set(`payments/${CUT_POLICY}`, opened(CUT_POLICY));
+  reconciler.seen(opened(name), true);
   vi.advanceTimersByTime(19_000);
   expect(reconciler.isKeptOpen('payments')).toBe(false);
   vi.advanceTimersByTime(1_000);
@@ -256,9 +257,8 @@ describe('what somebody does to keep NetworkPolicies from being put right', () =
     ['labels', new KubeError('Http500', 500, 'etcdserver: request is too large')],
   ])('does not help: %s that leave no room for more', async (_what, fault) => {
     const full = { ...open, metadata: { ...open.metadata, name: 'enc-flows-restricted-eu', annotations: { fill: 'x' } } };
-    const { reconciler, running, policies, api } = start(undefined, restricted, undefined, new Map([[flows, full]]));
+    const { reconciler, running, policies, api, api: { patch } } = start(undefined, restricted, undefined, new Map([[flows, full]]));
     running.put(runs('restricted'));
-    const { patch } = api;
     api.patch = (...sent) => (policies.get(flows)?.metadata.annotations?.['fill'] ? Promise.reject(fault) : patch(...sent));
     await reconciler.reconcile('payments');
     expect(policies.get(flows)!.spec['egress']).not.toEqual([{}]);

@@ -242,16 +242,16 @@ export class NetworkReconciler implements Reconciler {
     this.#openCuts.settled(namespace, this.sources.now());
   }
 
-  /** To be called with each NetworkPolicy that has changed. The time for which a cut stays as somebody edited it counts, whatever becomes of the tries to put it right. */
-  seen({ metadata: { name, namespace = '' } }: NetworkPolicy): void {
+  /** To be called with each NetworkPolicy that has changed. The time for which a cut stays as somebody left it counts, whatever becomes of the tries to put it right; one that is missing only if `wasThere`, for the watch may lag. */
+  seen({ metadata: { name, namespace = '' } }: NetworkPolicy, wasThere = false): void {
+    if (name !== CUT_POLICY) return;
     const { othersNetworkPolicies, running, now } = this.sources;
     const wanted = cutPolicy(namespace);
-    const live = name === CUT_POLICY ? (this.#live(wanted) ?? othersNetworkPolicies.get(keyOf(wanted))) : undefined;
-    if (!live) return;
-    if (cuts(live, this.sources.dns)) return this.#openCuts.settled(namespace, now());
-    if (!this.#cutting.has(namespace) && !running.inNamespace(namespace).some(isCut)) return;
+    const live = this.#live(wanted) ?? othersNetworkPolicies.get(keyOf(wanted));
+    if (live && cuts(live, this.sources.dns)) return this.#openCuts.settled(namespace, now());
+    if (!(live ?? wasThere) || !(this.#cutting.has(namespace) || running.inNamespace(namespace).some(isCut))) return;
     this.#countOpen(namespace);
-    this.#openCuts.lookAgain(namespace, () => this.seen(wanted));
+    this.#openCuts.lookAgain(namespace, () => this.seen(wanted, true));
   }
 
   isKeptOpen(namespace: string): boolean {
@@ -383,7 +383,7 @@ export class NetworkReconciler implements Reconciler {
     const { name, namespace = '' } = policy.metadata;
     try {
       const stored = await this.#takeAway(await this.#made(policy, live), policy);
-      if (name === CUT_POLICY && !cuts(stored, this.sources.dns)) throw new KubeError('Forbidden', 403, `NetworkPolicy ${CUT_POLICY} is opened as it is written, as by a mutating webhook: exempt it`);
+      if (name === CUT_POLICY && !cuts(stored, this.sources.dns)) throw new KubeError('Forbidden', 403, `NetworkPolicy ${CUT_POLICY} is changed as it is written, as by a mutating webhook: exempt it`);
       return stored;
     } catch (error) {
       if (name === CUT_POLICY && isOfObject(error)) this.#countOpen(namespace);
