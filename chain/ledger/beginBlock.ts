@@ -78,8 +78,7 @@ export function beginBlock(state: Overlay, block: BlockContext, leastHaltMs = LE
     const fork = state.fork();
     try {
       const happened = handlers[kind]!(fork, block, id);
-      // A record that has no canonical JSON must fail here: at the end of the block it would fail every block, for there is no transaction to leave out.
-      Array.from(fork.changes());
+      fork.mustBeWritable();
       state.adopt(fork);
       if (happened) events.push(happened);
     } catch (error) {

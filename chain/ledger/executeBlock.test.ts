@@ -195,6 +195,14 @@ describe('a fault of the ledger itself', () => {
     const changed = ready.state.entries().filter(([key, value]) => before.find(([other]) => other === key)?.[1] !== value);
     expect([...new Set(changed.map(([key]) => key.split('/')[0]))]).toEqual(['account', 'history', 'seen', 'supply']);
   });
+
+  it('so it does where a record has no canonical JSON: its proposer would make empty blocks, and its sender pay nothing', () => {
+    const ready = new ReadyChain({}, testGenesis({ protocol: 2 }));
+    ready.admit('pod-1');
+    ready.state.apply([[stateKeys.node('eu-1'), JSON.stringify({ ...ready.record<object>(stateKeys.node('eu-1')), odd: 0.5 })]]);
+    const { results, faults } = ready.commit([ready.sign('operator', 'placement.request', { podUid: uidOf('pod-1'), specHash: specHashOf('pod-1'), attempt: 1 })]);
+    expect([results, faults]).toMatchObject([[{ code: 'InternalError' }], [{ error: { name: 'CanonicalJsonError' } }]]);
+  });
 });
 
 describe('remembering what was executed', () => {

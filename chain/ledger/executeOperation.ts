@@ -45,6 +45,7 @@ function settle(
     mustHaveRole(account, kind.roles, body.type);
     mustAfford(fork.read<AccountRecord>(stateKeys.account(body.sender))!, kind.fee?.(block.parameters) ?? 0);
     const effect = kind.execute({ ...operation, state: fork });
+    if (protocolAt(state, block.height) >= 2) fork.mustBeWritable();
     state.adopt(fork);
     return { effect };
   } catch (fault) {

@@ -98,6 +98,11 @@ export class Overlay implements StateReader {
     for (const [key, change] of fork.#changes) this.#set(key, change);
   }
 
+  /** Throws CanonicalJsonError now, and not at the end of the block, where it would fail all of that. */
+  mustBeWritable(): void {
+    for (const change of this.#changes.values()) textOf(change);
+  }
+
   /** What differs from the reader below, as it was written: undefined removes. Each key once. */
   *changes(): Iterable<[key: string, value: string | undefined]> {
     for (const [key, change] of this.#changes) yield [key, textOf(change)];
