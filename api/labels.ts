@@ -67,6 +67,9 @@ export const RUNTIME_LABELS = {
   moving: `runtime.${GROUP}/moving`,
 } as const;
 
+/** Whether the operator has cut the pod off. */
+export const isCut = ({ metadata }: { metadata: { labels?: Readonly<Record<string, string>> | undefined } }): boolean => metadata.labels?.[RUNTIME_LABELS.cut] === 'true';
+
 /** Comma-separated lists; on pods. */
 export const ANNOTATIONS = {
   destinationRegions: `${GROUP}/destination-regions`,

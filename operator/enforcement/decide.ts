@@ -1,5 +1,5 @@
 // Decides the next step for a running pod whose judgement calls for one: move it, cut it off, remove it, or let it be. Pure.
-import { RUNTIME_LABELS } from '../../api/labels.js';
+import { isCut, RUNTIME_LABELS } from '../../api/labels.js';
 import { isReady, type Pod } from '../../kube/kubeObject.js';
 import { byText } from '../../policy/compiledPolicySet.js';
 import type { PodSpecLike } from '../../policy/pod/podLike.js';
@@ -60,7 +60,6 @@ const isServing = (pod: Pod) => pod.metadata.deletionTimestamp === undefined && 
 
 const isViolating = ({ remedy }: Judgement) => remedy !== 'none' && remedy !== 'report';
 
-export const isCut = ({ metadata }: Pod) => metadata.labels?.[RUNTIME_LABELS.cut] === 'true';
 const beforeOf = ({ metadata }: Pod): string[] => (metadata.annotations?.[BEFORE_ANNOTATION] ?? '').split(',');
 const sinceOf = ({ metadata }: Pod): number => Date.parse(metadata.annotations?.[SINCE_ANNOTATION] ?? '');
 /** The leader that began it may have been some seconds ahead. */

@@ -1,6 +1,6 @@
 // Re-checks one running pod: gather → judge → decide → act, each action with a receipt. Keys are pod uids.
 import { boundedCache } from '../../api/boundedCache.js';
-import { RUNTIME_LABELS } from '../../api/labels.js';
+import { isCut, RUNTIME_LABELS } from '../../api/labels.js';
 import type { ReceiptReference } from '../../api/index.js';
 import type { ChainClient, FinalisedResult } from '../../chain/client/types.js';
 import { compilePolicySet } from '../../policy/compiledPolicySet.js';
@@ -24,7 +24,7 @@ import { removePod } from '../scheduler/deletePod.js';
 import type { AdmissionBook } from './admissionBook.js';
 import type { ClusterDns } from './clusterDns.js';
 import { changedSince } from './changedSince.js';
-import { decide, isCut, STOP_WITHIN_S, TEMPLATE_HASHES, type Seen, type Step } from './decide.js';
+import { decide, STOP_WITHIN_S, TEMPLATE_HASHES, type Seen, type Step } from './decide.js';
 import { judge, type Judgement, type RunningPod } from './judge.js';
 import type { NetworkPolicy } from './networkPolicies.js';
 import type { NodeRegions } from './nodeRegions.js';

@@ -2,6 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { boundedCache } from '../../api/boundedCache.js';
 import type { EncCluster } from '../../api/index.js';
+import { isCut } from '../../api/labels.js';
 import { enforcedByNetwork } from '../../api/networkEnforces.js';
 import { hashOfJson } from '../../chain/client/hashOfJson.js';
 import type { ChainClient } from '../../chain/client/types.js';
@@ -24,7 +25,6 @@ import { nextLate, readOwed, toldOf, type NoticeBook, type Owed } from '../notic
 import { isOver } from '../scheduler/decide.js';
 import type { AdmissionBook } from './admissionBook.js';
 import type { ClusterDns } from './clusterDns.js';
-import { isCut } from './decide.js';
 import { NetworkPolicyPending, type NetworkGate, type Written } from './networkGate.js';
 import { answerTo, CUT_POLICY, cutPolicy, flowsPolicyName, labelsAskedFor, LIGHTS_ANNOTATION, nextEnd, nextWindow, NOTICES_ANNOTATION, wantedPolicies, type Answer, type Group, type How, type NetworkPolicy } from './networkPolicies.js';
 import { OpenCuts } from './openCuts.js';

@@ -1,7 +1,7 @@
 // The addresses at which pods serve a Service that asks the chain to share its calls. Pure: the operator and the nodes' agent come to the same ones.
 import { isIPv6 } from 'node:net';
 import { hostAndPort } from '../../api/listen.js';
-import { RUNTIME_LABELS } from '../../api/labels.js';
+import { isCut } from '../../api/labels.js';
 import { isReady, type Pod, type Service, type ServicePort } from '../../kube/kubeObject.js';
 import { selecting } from '../../policy/labelSelector.js';
 import { MOST_ENDPOINTS, type Fault } from './askedOf.js';
@@ -20,7 +20,7 @@ interface Container {
   ports?: { name?: string; containerPort: number; protocol?: string }[];
 }
 
-const isConnected = ({ metadata, spec }: Pod): boolean => spec.nodeName !== undefined && metadata.labels?.[RUNTIME_LABELS.cut] !== 'true';
+const isConnected = (pod: Pod): boolean => pod.spec.nodeName !== undefined && !isCut(pod);
 const answers = (pod: Pod): boolean => isReady(pod) && isConnected(pod);
 
 /** Ready, on its way nowhere, and not cut off. */

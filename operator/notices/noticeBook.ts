@@ -92,8 +92,9 @@ export class NoticeBook {
 
   taken(notice: Notice): void {
     this.#change(notice, () => ({ since: 0 }));
+    const flow = flowOf(notice);
     // Its recipient knows of the flow now, and the others have their own ten minutes.
-    for (const one of this.#owed.get(notice.sender.namespace)?.values() ?? []) if (one.since > 0 && one.since < one.first && flowOf(one.notice) === flowOf(notice)) one.since = one.first;
+    for (const one of this.#owed.get(notice.sender.namespace)?.values() ?? []) if (one.since > 0 && one.since < one.first && flowOf(one.notice) === flow) one.since = one.first;
   }
 
   refused(notice: Notice): void {

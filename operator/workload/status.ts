@@ -1,7 +1,7 @@
 // The status of a Workload: its state on the ledger, its light, its pods with their decisions, and one sentence why.
 import { stalled, type ConditionInput } from '../../api/conditions.js';
 import type { Workload } from '../../api/index.js';
-import { LABELS, RUNTIME_LABELS } from '../../api/labels.js';
+import { isCut, LABELS } from '../../api/labels.js';
 import { cutText } from '../../receipts/write/buildStatement.js';
 import { othersOwn } from '../reconcile/carryOut.js';
 import { cureAfterRestore, registrationConditions } from '../reconcile/registration.js';
@@ -20,7 +20,7 @@ function refusal({ child }: SeenWorkload): string | undefined {
 }
 
 function cutOff({ pods }: SeenWorkload): string | undefined {
-  const [first, ...others] = pods.filter(({ metadata }) => metadata.labels?.[RUNTIME_LABELS.cut] === 'true');
+  const [first, ...others] = pods.filter(isCut);
   return first && `pod ${first.metadata.name}${others.length > 0 ? ` and ${others.length} more are` : ' is'} cut off from the network: kubectl enc explain pod/${first.metadata.name} says why`;
 }
 
