@@ -3,7 +3,7 @@ import type { ASTNode, ParseResult } from '@marcbachmann/cel-js';
 import { estimateCost, MAX_EXPRESSION_COST, type CostEstimate, type Counting } from './expressionCost.js';
 import { withOwnFunctions, type Functions } from './expressionFunctions.js';
 import { nestingFault } from './expressionNesting.js';
-import { expressionFault, impossibleValue, membersOf, variablesOf, type ExpressionFault } from './expressionRules.js';
+import { expressionFault, impossibleValue, lostKey, membersOf, variablesOf, type ExpressionFault } from './expressionRules.js';
 import { firstLine, frugalRun } from './expressionRun.js';
 import { idleHas, typeFault } from './expressionTypes.js';
 import { BOUNDS, contextOf, environments, type Bounds, type ExpressionInput, type ExpressionUse } from './expressionVariables.js';
@@ -42,6 +42,8 @@ function refused(message: string, position: number | null = null): Compilation {
 
 const positionOf = (error: unknown) => (error as { range?: { start?: number } } | undefined)?.range?.start ?? null;
 
+const mistakeIn = (tree: ASTNode) => impossibleValue(tree) ?? idleHas(tree) ?? lostKey(tree);
+
 function nodeNeed(tree: ASTNode): CompiledExpression['needsNode'] {
   const members = membersOf(tree, 'node');
   if (members.size === 0) return null;
@@ -77,7 +79,7 @@ function compile(text: string, use: ExpressionUse, functions: Functions): Compil
     const constant = variables.size === 0;
     const ofPod = [...membersOf(parsed.ast, 'pod')];
     const run = functions === 'former' ? (input: ExpressionInput): unknown => parsed(contextOf(input)) : metered(environments[use].parse(text), (bounds) => estimateCost(parsed.ast, 'whole', bounds).steps);
-    return { ok: true, expression: { text, needsNode: nodeNeed(parsed.ast), needsPod: ofPod.some((member) => member !== 'labels'), readsLabels: ofPod.includes('labels') || ofPod.includes('pod'), readsAgreements: variables.has('agreements'), constant, mistake: impossibleValue(parsed.ast) ?? idleHas(parsed.ast), whenFalse: constant && functions === 'own' ? 'it forbids everything that it matches' : `${text} does not hold`, cost: (counting, bounds) => estimateCost(parsed.ast, counting, bounds), holds: (input) => run(input) === true } };
+    return { ok: true, expression: { text, needsNode: nodeNeed(parsed.ast), needsPod: ofPod.some((member) => member !== 'labels'), readsLabels: ofPod.includes('labels') || ofPod.includes('pod'), readsAgreements: variables.has('agreements'), constant, mistake: mistakeIn(parsed.ast), whenFalse: constant && functions === 'own' ? 'it forbids everything that it matches' : `${text} does not hold`, cost: (counting, bounds) => estimateCost(parsed.ast, counting, bounds), holds: (input) => run(input) === true } };
   } catch (error) {
     return refused(firstLine(error), positionOf(error));
   }

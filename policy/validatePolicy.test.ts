@@ -65,6 +65,7 @@ it('names the position in an expression, and what may be written', () => {
 it.each([
   ['data.classification != "restricted" || pod.serviceAccount != "default"', 'compares data.classification with "restricted", which it never is; it is one of Public, Internal, Confidential, Restricted at character 24'],
   ['!("eu" in data.destinationRegions)', 'compares data.destinationRegions with "eu"'],
+  ['!(pod.labels["stage"] in {"dev": true, "prototype": true})', 'has the key "prototype", which no map can have here; use a list at character 40'],
   ['node.region in ["EU", "eu-west-1"]', 'compares node.region with "eu-west-1", which it never is; it is one of US, EU, APAC, Global at character 23'],
   ['!data.destinationRegions.exists(r, r == "us")', 'compares data.destinationRegions with "us"'],
   ['agreements.all(a, a.regions.all(r, r != "eu"))', 'compares agreements.regions with "eu"'],

@@ -1,6 +1,7 @@
 // Signs one transaction with an account's key, gives it to a validator, and waits until its block is final.
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { oneLine } from '../../api/oneLine.js';
 import type { NodeStatus, Refusal } from '../../chain/node/api/context.js';
 import { loadSigningKey } from '../../chain/client/keyFile.js';
 import { encodeTransaction, signTransaction, transactionId } from '../../chain/ledger/transaction.js';
@@ -42,7 +43,7 @@ export async function submitted<T extends TransactionType>({ endpoint, key: file
   const done = await awaitExecution(endpoint, id, body.validUntil);
   const { outcome, code, reason } = done.result;
   if (outcome !== 'applied') throw new CliError(`${type} ${outcome} in block ${done.height}: ${reason} (${code}, transaction ${id})`);
-  return `block ${done.height}: ${reason}`;
+  return oneLine(`block ${done.height}: ${reason}`);
 }
 
 /** It is taken: that the validator does not answer for a moment is no reason to say that it failed. */

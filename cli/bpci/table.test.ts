@@ -9,6 +9,10 @@ describe('what others wrote', () => {
     expect(table([['A', 'B'], [forged, 1]]).split('\n')).toHaveLength(2);
   });
 
+  it.each([' ', '\u00a0', '\u2800', '  \n'])('is not padded to the edge of the terminal with %j', (blank) => {
+    expect(facts([['reason', `fees${blank.repeat(240)}state Voting`]])).toBe('reason  fees state Voting');
+  });
+
   it('moves no cursor and turns no text around, and is the same in JSON', () => {
     const text = 'a\x1b[1A\x9b2K\u202eb\tc\nd';
     expect(visible(text)).toBe('a\\u001b[1A\\u009b2K\\u202eb\tc\nd');

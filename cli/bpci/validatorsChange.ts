@@ -1,5 +1,6 @@
 // A change of the validator set as a file that goes from hand to hand: proposed on top of the set in force, signed, sent.
 import { existsSync } from 'node:fs';
+import { oneLine } from '../../api/oneLine.js';
 import { signEd25519, verifyEd25519 } from '../../crypto/ed25519.js';
 import { fromHex, toHex } from '../../crypto/encoding.js';
 import { validatorSetShape } from '../../receipts/chainShapes.js';
@@ -64,7 +65,7 @@ export async function propose({ sets, add = [], remove = [], reason, out }: Prop
 function described({ change: { add, remove, reason }, set }: ChangeFile): string {
   const nameOf = (key: string) => set.validators.find(({ ed25519PublicKey }) => ed25519PublicKey === key)?.address ?? 'nobody in the set';
   const steps = [...add.map(({ address, ed25519PublicKey, endpoint }) => `adds ${address} (key ${ed25519PublicKey}) at ${endpoint}`), ...remove.map((key) => `removes ${nameOf(key)} (key ${key})`)];
-  return `the change ${steps.join(', ')}; reason: ${reason}`;
+  return oneLine(`the change ${steps.join(', ')}; reason: ${JSON.stringify(reason)}`);
 }
 
 /** Signs what the file says, with the key of a member's home, for the chain of that home; returned is what that was. Of '-' the input is signed and returned, and `tell` is told. */

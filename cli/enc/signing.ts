@@ -1,5 +1,6 @@
 // Sends one transaction signed with a key file, and tells what came of it: for commands that decide something.
 import type { Command } from 'commander';
+import { oneLine } from '../../api/oneLine.js';
 import { createChainClient } from '../../chain/client/chainClient.js';
 import { loadSigningKey } from '../../chain/client/keyFile.js';
 import type { ChainClient, FinalisedResult } from '../../chain/client/types.js';
@@ -52,5 +53,5 @@ export async function submit<T extends TransactionType>(flags: SigningFlags, typ
 }
 
 export function tell(print: Print, { code, reason, transactionId, height }: FinalisedResult): void {
-  print(`${code}: ${reason}\nreceipt ${transactionId}, certified in block ${height}`);
+  print(`${code}: ${oneLine(reason)}\nreceipt ${transactionId}, certified in block ${height}`);
 }

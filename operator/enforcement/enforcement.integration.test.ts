@@ -333,3 +333,21 @@ describe('a Workload of five pods that have to leave', () => {
     await soon(async () => expect(await counts()).toEqual({ begun: 3, gone: 2 }));
   });
 });
+
+// Last: the namespace's cut is not relied on for a minute afterwards.
+describe('a pod whose cut is opened again and again', () => {
+  it('is removed when that was put right for the third time', async () => {
+    await runWorkload('stubborn');
+    const { name } = (await bringUp('stubborn')).metadata;
+    await applyPolicy('closed', 'terminate_connection', { expression: 'pod.labels["enc.metanode.io/workload"] != "stubborn"' });
+    await soon(() => expect(actionsOf('Pod', name)).toEqual([`cut all connections of pod ${name} by NetworkPolicy`]));
+    const isOpen = async () => 'egress' in (await inPayments<NetworkPolicy>(RESOURCES.NetworkPolicy, 'enc-cut')).spec;
+    const isRemoved = async () => (await inPayments<Pod>(RESOURCES.Pod, name)).metadata.deletionTimestamp !== undefined;
+    for (let opened = 0; opened < 3 && !(await isRemoved()); opened++) {
+      await admin.patch(RESOURCES.NetworkPolicy.path('enc-cut', 'payments'), 'application/merge-patch+json', { spec: { egress: [{}] } });
+      await soon(async () => expect(await isOpen()).toBe(false));
+    }
+    await soon(async () => expect(await isRemoved()).toBe(true));
+    await soon(() => expect(actionsOf('Pod', name).at(-1)).toContain('enc-cut'));
+  });
+});

@@ -72,7 +72,7 @@ export class NamespaceReconciler implements Reconciler {
   async #putBack(live: KubeObject, lawful: Labels, escaped: readonly string[]): Promise<PassResult> {
     const { name, uid = '', labels = {} } = live.metadata;
     const changed = changedLabels(this.sources.client.policySet(), labels, lawful).deciding;
-    const back = Object.fromEntries(changed.map((key) => [key, lawful[key] ?? null]));
+    const back = Object.fromEntries(changed.map((key) => [key, Object.hasOwn(lawful, key) ? lawful[key] : null]));
     const reason = `labels of namespace ${name} were changed past admission, which took it out of ${escaped.join(', ')}; put back`;
     const deed: Doable = {
       object: { kind: 'Namespace', namespace: '', name, uid },

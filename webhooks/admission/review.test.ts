@@ -87,6 +87,7 @@ describe('writeReview', () => {
       { ...quiet, allowed: true, warnings: ['w'.repeat(300)] },
       { uid: 'u1', allowed: true, warnings: [`${'w'.repeat(255)}…`] },
     ],
+    ['a warning in one line', { ...quiet, allowed: true, warnings: ['by "Art. 44\n" of GDPR'] }, { uid: 'u1', allowed: true, warnings: ['by "Art. 44 " of GDPR'] }],
     [
       'a patch',
       { ...quiet, allowed: true, patch: [{ op: 'add' }] },

@@ -1,4 +1,5 @@
 // AdmissionReview v1 as the API server sends it: read strictly, answered with reason, warnings and audit annotations (admission.k8s.io/v1).
+import { oneLine } from '../../api/oneLine.js';
 
 export interface AdmissionRequest {
   uid: string;
@@ -127,7 +128,7 @@ export function readReview(body: unknown): AdmissionRequest {
 }
 
 const REASONS = { 403: 'Forbidden', 422: 'Invalid', 500: 'InternalError', 503: 'ServiceUnavailable' } as const;
-/** The API server cuts warnings beyond this length. */
+/** The API server cuts warnings beyond this length, and drops one with a control character, as the newline that ends a clause. */
 const MAX_WARNING = 256;
 const shorten = (text: string) => (text.length > MAX_WARNING ? `${text.slice(0, MAX_WARNING - 1)}…` : text);
 
@@ -139,7 +140,7 @@ export function writeReview(uid: string, { allowed, message, status, warnings, a
       uid,
       allowed,
       ...(allowed ? {} : { status: { code: status, reason: REASONS[status], message } }),
-      ...(warnings.length > 0 ? { warnings: warnings.map(shorten) } : {}),
+      ...(warnings.length > 0 ? { warnings: warnings.map(oneLine).map(shorten) } : {}),
       ...(Object.keys(auditAnnotations).length > 0 ? { auditAnnotations } : {}),
       ...(patch && patch.length > 0 ? { patchType: 'JSONPatch', patch: Buffer.from(JSON.stringify(patch)).toString('base64') } : {}),
     },

@@ -53,6 +53,14 @@ describe('admission.verdict', () => {
     expect(under(1).details).not.toHaveProperty('agreements');
   });
 
+  it('admits no pod with a device that every object seems to have, from version 2 on', () => {
+    const under = (protocol: number) => {
+      chain = new ReadyChain({}, testGenesis({ protocol }));
+      return submit(chain.verdict(chain.facts('pod-1', { pod: { ...chain.facts('x').pod!, constraints: { extended: { constructor: 1 as number } } } }))).code;
+    };
+    expect([1, 2].map(under)).toEqual(['Admitted', 'VerdictMismatch']);
+  });
+
   it('that refuses has a receipt which names policy, rule, clause, regulation and cure', () => {
     const facts = chain.facts('pod-1', { pod: { ...chain.facts('x').pod!, pinnedRegions: ['US'] } });
     const result = submit(chain.verdict(facts));

@@ -1,4 +1,5 @@
 // Takes the webhooks' signed verdicts: each is recomputed, an allowed pod is remembered until its placement is released (ADR 2).
+import type { PodFacts } from '../../../policy/types.js';
 import { stateKeys, type AdmissionRecord, type Payloads, type SchedulingDecision } from '../../types.js';
 import { Refusal } from '../ledgerError.js';
 import type { BlockContext, Effect, Operation, OperationTable } from '../operation.js';
@@ -31,9 +32,17 @@ function isPodAdmission({ facts }: VerdictPayload): boolean {
 function admit(state: Overlay, { height, timestamp }: BlockContext, verdictId: string, { facts, verdict }: VerdictPayload): string {
   const key = stateKeys.admission(facts.object.uid);
   if (state.read<AdmissionRecord>(key)) return 'AlreadyAdmitted';
-  const time = protocolAt(state, height) >= 2 ? { time: timestamp } : {};
+  const isNew = protocolAt(state, height) >= 2;
+  if (isNew) mustNameDevices(facts.pod!);
+  const time = isNew ? { time: timestamp } : {};
   state.write(key, { facts, policyHeight: verdict.policyHeight, verdictId, height, ...time } satisfies AdmissionRecord);
   return 'Admitted';
+}
+
+/** Placement would find a function for `constructor` among any node's devices. In Kubernetes each has a domain, or is hugepages. */
+function mustNameDevices({ constraints }: PodFacts): void {
+  const name = Object.keys(constraints?.extended ?? {}).find((one) => one in Object.prototype);
+  if (name !== undefined) throw new Refusal('VerdictMismatch', `facts.pod.constraints.extended has ${name}, which is no resource of Kubernetes`);
 }
 
 /** A binding is allowed only for a pod that is placed. */
