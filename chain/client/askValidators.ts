@@ -154,6 +154,7 @@ export class Validators {
     const open = new Map<Endpoint, number>();
     /** Of these, who has begun: one that is silent gains nothing from the bytes of others. */
     const sending = new Set<Endpoint>();
+    const askedAgain = new Set<Endpoint>();
     const arrived = inflow && (() => (sending.size > 0 ? inflow.arrived() : 0));
     const waited = (endpoint: Endpoint): void => {
       sending.delete(endpoint);
@@ -169,6 +170,15 @@ export class Validators {
         for (const endpoint of open.keys()) waited(endpoint);
         resolve({ answers, faults });
         done.abort();
+      };
+      /** Once: it has mostly got its block by then, and another's bytes can draw the round out past the deadline. */
+      const askAgain = (endpoint: Endpoint, fault: Fault): void => {
+        if (done.signal.aborted || askedAgain.has(endpoint) || performance.now() >= deadline) return;
+        askedAgain.add(endpoint);
+        faults.splice(faults.indexOf(fault), 1);
+        order.push(...order.splice(order.indexOf(endpoint), 1));
+        next -= 1;
+        askNext();
       };
       /** Calls `onward` when the one that it asks has answered or failed, or is late in its turn. */
       const askNext = (onward = (): void => undefined): void => {
@@ -190,9 +200,11 @@ export class Validators {
           },
           (error: unknown) => {
             waited(endpoint);
-            faults.push(faultOf(endpoint, error));
-            if (isOver()) finish();
-            else askNext();
+            const fault = faultOf(endpoint, error);
+            faults.push(fault);
+            if (isOver()) return finish();
+            if (inflow && fault.kind === 'behind') setTimeout(askAgain, this.timing.hedgeMs, endpoint, fault).unref();
+            askNext();
           },
         ).finally(onward);
       };

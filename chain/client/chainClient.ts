@@ -23,7 +23,7 @@ import { ReceiptReader } from './receiptReader.js';
 import { VerifyingStateReader } from './stateReader.js';
 import { Submitter } from './submitter.js';
 import { DEFAULT_TIMING, type Timing } from './timing.js';
-import type { ChainClient, Courier, FinalisedResult, ProvedHistory, Submission, SubmitOptions, VerifiedState } from './types.js';
+import type { ChainClient, Courier, FinalisedResult, ProvedHistory, StateOptions, Submission, SubmitOptions, VerifiedState } from './types.js';
 
 export interface ChainClientOptions {
   /** HTTP APIs of the validators, all of them if possible: http://host:port. */
@@ -172,12 +172,9 @@ class VerifyingChainClient implements ChainClient, Courier {
     return this.#submitter.handOn(type, raw);
   }
 
-  async getState<T>(
-    key: string,
-    { minHeight, timeoutMs = this.#timing.callMs }: { minHeight?: number; timeoutMs?: number } = {},
-  ): Promise<VerifiedState<T>> {
+  async getState<T>(key: string, { timeoutMs = this.#timing.callMs, ...options }: StateOptions = {}): Promise<VerifiedState<T>> {
     this.#mustRun();
-    return this.#state.get<T>(key, { minHeight, timeoutMs });
+    return this.#state.get<T>(key, { ...options, timeoutMs });
   }
 
   async listState<T>(prefix: string, isWanted?: (value: T, key: string) => boolean): Promise<{ key: string; value: T }[]> {

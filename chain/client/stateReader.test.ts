@@ -28,6 +28,18 @@ describe('state', () => {
     expect([client.head().height, await client.getState('a'), await client.getState('a')]).toEqual([1, { value: 1, height: 2 }, { value: 1, height: 2 }]);
   });
 
+  it('is not missed, where it is expected, because the nearest validator keeps its block back', async () => {
+    for (const one of network.validators) one.fault = (path) => (path.startsWith('/v1/events') ? 'close' : undefined);
+    const client = await network.startedClient({ timing: { holdMs: 5_000 } });
+    network.chain.commit({ a: 1 });
+    for (const liar of network.validators) {
+      liar.frozenAt = 1;
+      expect(await client.getState('a', { isExpected: true })).toEqual({ value: 1, height: 2 });
+      expect(await client.getState('nothing', { isExpected: true })).toEqual({ value: undefined, height: 2 });
+      liar.frozenAt = undefined;
+    }
+  });
+
   it('waits for the height that is asked for', async () => {
     const client = await network.startedClient();
     const reading = client.getState('a', { minHeight: 3 });

@@ -4,15 +4,12 @@ import { canonicalJson } from '../../crypto/canonicalJson.js';
 import { verifyStateProof } from '../../crypto/stateProof.js';
 import { LARGE_PAGE } from '../inflow.js';
 import { ONE_RECORD, stateAnswer, stateListAnswer, type CertifiedHeader, type StateListAnswer } from './answers.js';
-import type { Validators } from './askValidators.js';
+import type { Question, Validators } from './askValidators.js';
 import { BehindError } from './faults.js';
 import { unverified, type HeaderChain } from './headerChain.js';
-import type { VerifiedState } from './types.js';
+import type { StateOptions, VerifiedState } from './types.js';
 
-export interface ReadOptions {
-  minHeight?: number;
-  timeoutMs: number;
-}
+type ReadOptions = StateOptions & { timeoutMs: number };
 
 /** Entries that a validator proves in well under `hedgeMs`: a page that takes longer is asked of the others too. */
 const PAGE = 250;
@@ -40,9 +37,9 @@ export class VerifyingStateReader {
   }
 
   /** Never older than the verified head when it is asked, nor than `minHeight`. */
-  async get<T>(key: string, { minHeight = 0, timeoutMs }: ReadOptions): Promise<VerifiedState<T>> {
+  async get<T>(key: string, { minHeight = 0, timeoutMs, isExpected }: ReadOptions): Promise<VerifiedState<T>> {
     const floor = this.#floor(minHeight);
-    return this.validators.ask({
+    const question: Question<VerifiedState<T>> = {
       path: `/v1/state?key=${encodeURIComponent(key)}`,
       timeoutMs,
       most: ONE_RECORD,
@@ -54,7 +51,11 @@ export class VerifyingStateReader {
           throw unverified(`the proof of ${key} does not lead to the state root of block ${answer.header.height}`);
         return { value: value === undefined ? undefined : (JSON.parse(value) as T), height: answer.header.height };
       },
-    });
+    };
+    const first = await this.validators.ask(question);
+    if (first.value !== undefined || !isExpected) return first;
+    const others = await this.validators.askSeveral(question, this.validators.enough);
+    return others.reduce((latest, one) => (one.height > latest.height ? one : latest), first);
   }
 
   /**

@@ -45,6 +45,13 @@ export interface Courier {
 }
 
 /** Errors are ChainError with code: Unreachable (fewer than f+1 validators answered), Refused (validators refused it; has their code and reason), Timeout, Expired, Unverified (no answer verified), NotFound (f+1 validators have none), NoKey, NotStarted, Stopped. */
+export interface StateOptions {
+  minHeight?: number;
+  timeoutMs?: number;
+  /** Somebody may have heard that it is there: that it is not takes f+1 validators, for the followed one can keep a block back for seconds. */
+  isExpected?: boolean;
+}
+
 export interface ChainClient {
   readonly chainId: string;
   start(): Promise<void>;
@@ -62,7 +69,7 @@ export interface ChainClient {
   /** Signs, sends to the validators in parallel, resolves on f+1 valid acknowledgements. Nothing is sent with no key configured: ChainError 'NoKey'. */
   submit<T extends TransactionType>(type: T, payload: Payloads[T], options?: SubmitOptions): Promise<Submission>;
   /** Reads one state record with its proof; `minHeight` waits until a header at least that high proves it. */
-  getState<T>(key: string, options?: { minHeight?: number; timeoutMs?: number }): Promise<VerifiedState<T>>;
+  getState<T>(key: string, options?: StateOptions): Promise<VerifiedState<T>>;
   /** Keys under a prefix with values. Each value is proved; f+1 validators (or all that were configured) are asked, so that none is left out. Those that are not wanted take no memory. */
   listState<T>(prefix: string, isWanted?: (value: T, key: string) => boolean): Promise<{ key: string; value: T }[]>;
   /** The verified policy set in force at the verified head, kept up to date from blocks; synchronous once started. */
