@@ -2,10 +2,11 @@
 import type { ASTNode, ParseResult } from '@marcbachmann/cel-js';
 import { estimateCost, MAX_EXPRESSION_COST, type CostEstimate, type Counting } from './expressionCost.js';
 import { withOwnFunctions, type Functions } from './expressionFunctions.js';
+import { mistakeIn } from './expressionMistakes.js';
 import { nestingFault } from './expressionNesting.js';
-import { expressionFault, impossibleValue, lostKey, membersOf, variablesOf, type ExpressionFault } from './expressionRules.js';
+import { expressionFault, membersOf, variablesOf, type ExpressionFault } from './expressionRules.js';
 import { firstLine, frugalRun } from './expressionRun.js';
-import { idleHas, typeFault } from './expressionTypes.js';
+import { typeFault } from './expressionTypes.js';
 import { BOUNDS, contextOf, environments, type Bounds, type ExpressionInput, type ExpressionUse } from './expressionVariables.js';
 
 export interface CompiledExpression {
@@ -21,7 +22,7 @@ export interface CompiledExpression {
   readsLabels: boolean;
   /** Those in force, which change without the request. */
   readsAgreements: boolean;
-  /** What it compares with a value that there is not, or asks in vain; said where a policy is taken in, as the cost is. */
+  /** Where it does not say what it seems to; said where a policy is taken in, as the cost is. */
   mistake: ExpressionFault | undefined;
   /** It reads nothing of the request, so it is the same for all. */
   constant: boolean;
@@ -41,8 +42,6 @@ function refused(message: string, position: number | null = null): Compilation {
 }
 
 const positionOf = (error: unknown) => (error as { range?: { start?: number } } | undefined)?.range?.start ?? null;
-
-const mistakeIn = (tree: ASTNode) => impossibleValue(tree) ?? idleHas(tree) ?? lostKey(tree);
 
 function nodeNeed(tree: ASTNode): CompiledExpression['needsNode'] {
   const members = membersOf(tree, 'node');

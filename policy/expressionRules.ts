@@ -43,15 +43,6 @@ export function expressionFault(tree: ASTNode): ExpressionFault | undefined {
   return undefined;
 }
 
-/** The CEL library leaves these out of the maps that an expression makes. */
-const LOST_KEYS: readonly unknown[] = ['__proto__', 'constructor', 'prototype'];
-
-/** A key that is written down and would not be found. */
-export function lostKey(tree: ASTNode): ExpressionFault | undefined {
-  const lost = nodesOf(tree).flatMap((node) => (node.op === 'map' ? node.args.map(([key]) => key) : [])).find((key) => key.op === 'value' && LOST_KEYS.includes(key.args));
-  return lost && { message: `has the key "${String(lost.args)}", which no map can have here; use a list`, position: lost.start };
-}
-
 /** Names of the variables it reads, those of its own loops among them. */
 export function variablesOf(tree: ASTNode): Set<string> {
   const names = new Set<string>();

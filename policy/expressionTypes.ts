@@ -32,8 +32,8 @@ function faultOf(node: ASTNode): string | undefined {
   return !keyType || keyType.kind === 'param' || KEYS.includes(keyType.name) ? undefined : `looks up a key of type ${keyType.name}; a key is a string, an int or a bool`;
 }
 
-/** Below a variable of the facts: what may or may not be there. Verdicts of early versions record no containers. */
-const MAY_LACK = /^((labels|nodeSelector)\.\w+|containers)$/;
+/** Of the facts, what may or may not be there. Verdicts of early versions record no containers. */
+const MAY_LACK = /^((pod|node|namespaceObject)\.labels\.\w+|pod\.(nodeSelector\.\w+|containers))$/;
 
 function namesOf(node: ASTNode): [variable: ASTNode, members: string[]] {
   if (node.op !== '.') return [node, []];
@@ -46,7 +46,7 @@ export function idleHas(tree: ASTNode): ExpressionFault | undefined {
   const asked = nodesOf(tree).flatMap((node) => (node.op === 'call' && node.args[0] === 'has' ? node.args[1] : []));
   const idle = asked.find((node) => {
     const [variable, members] = namesOf(node);
-    return typeOf(variable)?.kind === 'message' && !MAY_LACK.test(members.join('.'));
+    return typeOf(variable)?.kind === 'map' ? members.length > 1 : variable.op !== 'id' || !MAY_LACK.test([variable.args, ...members].join('.'));
   });
   const message = 'asks has() of something that is no label, which gives the same for every request: compare the member with 0, -1 (runAsUser), false, "" or []';
   return idle && { message, position: idle.start };

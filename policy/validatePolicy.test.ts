@@ -79,10 +79,23 @@ it.each([
   ['pod.containers.all(c, has(c.memoryLimitBytes))', 'asks has() of something that is no label'],
   ['pod.containers.filter(c, c.kind == "init").all(c, has(c.resources.limits))', 'asks has() of something that is no label'],
   ['!has(pod.hostNetwork)', 'asks has() of something that is no label'],
+  ['pod.volumeTypes.all(v, !has(v.nfs))', 'asks has() of something that is no label'],
+  ['!has(agreements.any)', 'asks has() of something that is no label'],
+  ['!has(node.containers)', 'asks has() of something that is no label'],
+  ['[pod.labels].all(m, !has(m.team.lead))', 'asks has() of something that is no label'],
+  ['{"a": false, "a": true}[pod.labels.team]', 'has the key "a" twice at character 14'],
+  ['pod.containers.all(node, node.runAsNonRoot)', 'calls the variable of a loop node, as one of the request; give it another name at character 20'],
+  ['!("topology.kubernetes.io/zone" in pod.nodeSelector)', 'looks for "topology.kubernetes.io/zone" in pod.nodeSelector, which has regions and zones under other keys; ask pod.pinnedRegions'],
+  ['pod.nodeSelector.all(k, k != "enc.metanode.io/region")', 'looks for "enc.metanode.io/region" in pod.nodeSelector'],
 ])('refuses a value that there is not: %s', (expression, says) => {
   const { spec } = aPolicy('p', { rules: [aRule({ requirement: { expression } })] });
   expect(validateBisoPolicy(spec)).toMatchObject([{ path: 'spec.rules[0].requirement.expression', message: expect.stringContaining(says) as string }]);
   expect(validateBisoPolicy(spec, 'former')).toEqual([]);
+});
+
+it('takes a zone that is looked for in labels, beside pod.nodeSelector', () => {
+  const expression = '"topology.kubernetes.io/zone" in node.labels && node.labels["topology.kubernetes.io/zone"] != "" || "disk" in pod.nodeSelector';
+  expect(validateBisoPolicy(aPolicy('p', { rules: [aRule({ requirement: { expression } })] }).spec)).toEqual([]);
 });
 
 it('takes the variable of a loop for what that loop runs over, whatever others call theirs', () => {
