@@ -14,7 +14,7 @@ import { NetworkReconciler } from './enforcement/networkReconciler.js';
 import type { NodeRegions } from './enforcement/nodeRegions.js';
 import { ReportReconciler } from './enforcement/reportReconciler.js';
 import type { RunningPods } from './enforcement/runningPods.js';
-import { subjectKeyOf } from './enforcement/subjectKey.js';
+import { subjectKeyOf, subjectKeyOfWorkload } from './enforcement/subjectKey.js';
 import { disputeParts } from './instructed/disputeParts.js';
 import { instructedKind } from './instructed/instructedKind.js';
 import { LatestReceipts } from './instructed/latestReceipts.js';
@@ -185,6 +185,9 @@ export function createControllers(parts: Parts) {
 
   const reports = begin(new Controller(new ReportReconciler(api, parts.running, informers.workloads), logger, metrics, { workers: WORKERS.resource }));
   const report = (pod: Pod) => reports.queue.addAfter(subjectKeyOf(pod), Math.max(REPORT_AFTER_MS, shownAfterMs(workloadKeyOf(pod))));
+  informers.workloads.onChange(({ type, object }) => {
+    if (type === 'updated' && object.metadata.deletionTimestamp !== undefined) reports.queue.addAfter(subjectKeyOfWorkload(keyOf(object)), REPORT_AFTER_MS);
+  });
   const namespaceReconciler = new NamespaceReconciler({ ...parts, namespaces: informers.namespaces });
   const namespaces = begin(new Controller(namespaceReconciler, logger, metrics, { workers: 1 }));
   informers.namespaces.onChange(({ type, object }) => {

@@ -292,6 +292,7 @@ export class Operator {
         return this.#nodesChanged();
       case 'node.report':
         nodes.queue.add(object!.name);
+        this.#watch.nodeReported(object!.name);
         return this.#nodesChanged();
       case 'placement.transition':
         return this.#transitioned(code, this.#running.get(object?.uid ?? ''));

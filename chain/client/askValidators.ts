@@ -183,8 +183,9 @@ export class Validators {
       /** Calls `onward` when the one that it asks has answered or failed, or is late in its turn. */
       const askNext = (onward = (): void => undefined): void => {
         callOffHedge?.();
-        const endpoint = isOver() ? undefined : order[next++];
+        const endpoint = isOver() ? undefined : order[next];
         if (!endpoint) return onward();
+        next += 1;
         callOffHedge = whenLate(this.timing.hedgeMs + (inflow ? FIRST_BYTE * endpoint.latencyMs : 0), arrived, () => {
           onward();
           void this.#hedges.through(() => new Promise<void>(askNext));

@@ -28,14 +28,16 @@ describe('state', () => {
     expect([client.head().height, await client.getState('a'), await client.getState('a')]).toEqual([1, { value: 1, height: 2 }, { value: 1, height: 2 }]);
   });
 
-  it('is not missed, where it is expected, because the nearest validator keeps its block back', async () => {
+  it('is neither missed nor old, where it is confirmed, because the nearest validator keeps its block back', async () => {
     for (const one of network.validators) one.fault = (path) => (path.startsWith('/v1/events') ? 'close' : undefined);
+    network.chain.commit({ b: 1 });
     const client = await network.startedClient({ timing: { holdMs: 5_000 } });
-    network.chain.commit({ a: 1 });
+    network.chain.commit({ a: 1, b: 2 });
     for (const liar of network.validators) {
-      liar.frozenAt = 1;
-      expect(await client.getState('a', { isExpected: true })).toEqual({ value: 1, height: 2 });
-      expect(await client.getState('nothing', { isExpected: true })).toEqual({ value: undefined, height: 2 });
+      liar.frozenAt = 2;
+      expect(await client.getState('a', { confirm: 'absence' })).toEqual({ value: 1, height: 3 });
+      expect(await client.getState('nothing', { confirm: 'absence' })).toEqual({ value: undefined, height: 3 });
+      expect(await client.getState('b', { confirm: 'always' })).toEqual({ value: 2, height: 3 });
       liar.frozenAt = undefined;
     }
   });

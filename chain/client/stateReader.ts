@@ -37,7 +37,7 @@ export class VerifyingStateReader {
   }
 
   /** Never older than the verified head when it is asked, nor than `minHeight`. */
-  async get<T>(key: string, { minHeight = 0, timeoutMs, isExpected }: ReadOptions): Promise<VerifiedState<T>> {
+  async get<T>(key: string, { minHeight = 0, timeoutMs, confirm }: ReadOptions): Promise<VerifiedState<T>> {
     const floor = this.#floor(minHeight);
     const question: Question<VerifiedState<T>> = {
       path: `/v1/state?key=${encodeURIComponent(key)}`,
@@ -52,10 +52,11 @@ export class VerifyingStateReader {
         return { value: value === undefined ? undefined : (JSON.parse(value) as T), height: answer.header.height };
       },
     };
-    const first = await this.validators.ask(question);
-    if (first.value !== undefined || !isExpected) return first;
-    const others = await this.validators.askSeveral(question, this.validators.enough);
-    return others.reduce((latest, one) => (one.height > latest.height ? one : latest), first);
+    const deadline = performance.now() + timeoutMs;
+    const first = confirm === 'always' ? undefined : await this.validators.ask(question);
+    if (first && (first.value !== undefined || confirm === undefined)) return first;
+    const answers = await this.validators.askSeveral({ ...question, timeoutMs: Math.ceil(deadline - performance.now()) }, this.validators.enough);
+    return answers.reduce((latest, one) => (one.height > latest.height ? one : latest));
   }
 
   /**

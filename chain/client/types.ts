@@ -48,8 +48,8 @@ export interface Courier {
 export interface StateOptions {
   minHeight?: number;
   timeoutMs?: number;
-  /** Somebody may have heard that it is there: that it is not takes f+1 validators, for the followed one can keep a block back for seconds. */
-  isExpected?: boolean;
+  /** Which answers are the latest of f+1 validators, and not that of one: the followed one can keep a block back for seconds. */
+  confirm?: 'absence' | 'always';
 }
 
 export interface ChainClient {

@@ -101,6 +101,23 @@ describe('terminate_connection', () => {
   });
 });
 
+describe('a node’s labels', () => {
+  it('are followed at once by what runs on it', async () => {
+    await runWorkload('picky');
+    const { metadata: { name }, spec: { nodeName = '' } } = await bringUp('picky');
+    const tier = (value: string | null) => admin.patch(RESOURCES.Node.path(nodeName), 'application/merge-patch+json', { metadata: { labels: { tier: value } } });
+    const labels = async () => (await inPayments<Pod>(RESOURCES.Pod, name)).metadata.labels;
+    await applyPolicy('gold', 'terminate_connection', { expression: 'pod.labels["enc.metanode.io/workload"] != "picky" || "tier" in node.labels' });
+    await soon(async () => expect(await labels()).toHaveProperty([RUNTIME_LABELS.cut]));
+    await tier('gold');
+    await soon(async () => expect(await labels()).not.toHaveProperty([RUNTIME_LABELS.cut]));
+    await tier(null);
+    await soon(async () => expect(await labels()).toHaveProperty([RUNTIME_LABELS.cut]));
+    await admin.delete(RESOURCES.BisoPolicy.path('gold'));
+    await gone(RESOURCES.NetworkPolicy, 'enc-cut');
+  });
+});
+
 describe('an operator that dies between what it does and its report', () => {
   it('leaves the receipts to the next one: of a cut, a removal, a NetworkPolicy, labels and Deployments', async () => {
     for (const workload of ['orphan', 'scaled', 'ended']) await runWorkload(workload);

@@ -3,11 +3,9 @@ import { boundedCache } from '../../api/boundedCache.js';
 import { isCut, RUNTIME_LABELS } from '../../api/labels.js';
 import type { ReceiptReference } from '../../api/index.js';
 import type { ChainClient, FinalisedResult } from '../../chain/client/types.js';
-import { compilePolicySet } from '../../policy/compiledPolicySet.js';
 import { enforcingCluster } from '../../policy/enforcingCluster.js';
 import { faultAndCure } from '../../policy/message.js';
-import { attestationDemand } from '../../policy/placement/attested.js';
-import type { AdmissionFacts, PolicySet } from '../../policy/types.js';
+import type { AdmissionFacts } from '../../policy/types.js';
 import { guard } from '../../policy/violation.js';
 import type { Doable, Journal } from '../journal/journal.js';
 import type { DecisionBook } from '../ledger/decisionBook.js';
@@ -25,7 +23,7 @@ import type { AdmissionBook } from './admissionBook.js';
 import type { ClusterDns } from './clusterDns.js';
 import { changedSince } from './changedSince.js';
 import { decide, STOP_WITHIN_S, TEMPLATE_HASHES, type Seen, type Step } from './decide.js';
-import { judge, type Judgement, type RunningPod } from './judge.js';
+import { asksForNode, judge, type Judgement, type RunningPod } from './judge.js';
 import type { NetworkPolicy } from './networkPolicies.js';
 import type { NodeRegions } from './nodeRegions.js';
 import { openedBy } from './openedBy.js';
@@ -298,7 +296,6 @@ const turnOf = (pod: Pod, { controller }: { controller: string }): string => JSO
 /** Of this pod or its namespace: to ask again would not help. */
 const isHindrance = (error: unknown): error is KubeError => isKubeError(error, 'Overtaken') || isTooLarge(error) || (isKubeError(error, 'Forbidden', 'Invalid') && isOfObject(error));
 
-const asksForNode = (set: PolicySet, facts: AdmissionFacts): boolean => compilePolicySet(set).asksForNode(facts.data!) || attestationDemand(set, facts) !== undefined;
 
 function aboutPod({ metadata: { namespace, name, uid } }: Pod, { because }: Judgement): Pick<Doable, 'object' | 'reason'> {
   const reason = because ? `${[because.kind, because.name, because.rule].filter(Boolean).join('/')}: ${faultAndCure(because)}` : 'policy allows it again';

@@ -9,6 +9,7 @@ import type { WorkQueue } from '../runtime/workQueue.js';
 import type { AdmissionBook } from './admissionBook.js';
 import { concernedBy } from './affected.js';
 import { nextEnding } from './exceptionEnds.js';
+import { asksForNode } from './judge.js';
 import { nextWindow } from './networkPolicies.js';
 import type { NodeRegions } from './nodeRegions.js';
 import type { RunningPods } from './runningPods.js';
@@ -142,6 +143,16 @@ export class EnforcementWatch {
   node(name: string): void {
     this.sources.regions.forget(name);
     for (const uid of this.sources.running.onNode(name)) this.sources.queues.enforcement.queue.add(uid);
+  }
+
+  /** The ledger has been told of its labels, among much else: only pods about which a rule asks for their node. */
+  nodeReported(name: string): void {
+    const { client, running, admissions, regions, queues } = this.sources;
+    regions.reported(name);
+    for (const uid of running.onNode(name)) {
+      const facts = admissions.known(uid);
+      if (!facts?.data || asksForNode(client.policySet(), facts)) queues.enforcement.queue.add(uid);
+    }
   }
 
   /** Only pods whose data the change speaks of; those whose data is not known yet too. */

@@ -3,6 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { compilePolicySet } from '../../policy/compiledPolicySet.js';
 import { isOfParty, isToBegin } from '../../policy/court/checkAgreements.js';
 import { evaluate, MAX_LISTED, pinnedTo, type Circumstances } from '../../policy/evaluate.js';
+import { attestationDemand } from '../../policy/placement/attested.js';
 import type { AdmissionFacts, LedgerNode, NodeFacts, PolicySet, Verdict, Violation } from '../../policy/types.js';
 import { PLACES } from './networkPolicies.js';
 import { withLabels } from './podLabels.js';
@@ -134,3 +135,6 @@ function judgeAs(set: PolicySet, running: RunningPod): Judgement {
     { verdict, remedy: 'report' },
   );
 }
+
+/** Whether its node's record, and not only its region, bears on a pod's judgement. */
+export const asksForNode = (set: PolicySet, facts: AdmissionFacts): boolean => compilePolicySet(set).asksForNode(facts.data!) || attestationDemand(set, facts) !== undefined;

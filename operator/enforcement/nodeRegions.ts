@@ -33,7 +33,7 @@ export class NodeRegions {
     return remembered(this.#regions, node, async () => (await this.record(node))?.region);
   }
 
-  /** With its labels, which change without a word to anybody. */
+  /** With its labels. */
   record(node: string): Promise<NodeRecord | undefined> {
     return remembered(this.#records, node, async () => (await this.client.getState<NodeRecord>(stateKeys.node(node))).value);
   }
@@ -41,6 +41,11 @@ export class NodeRegions {
   /** From a verified receipt. */
   learn(node: string, region: string): void {
     this.#regions.set(node, Promise.resolve(region));
+  }
+
+  /** Its labels may have changed; its region has not. */
+  reported(node: string): void {
+    this.#records.delete(node);
   }
 
   forget(node: string): void {

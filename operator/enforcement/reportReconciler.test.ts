@@ -25,7 +25,7 @@ function violating(workload: { deletionTimestamp?: string } = {}) {
     running.remove('p');
     running.setJudged('p', undefined);
   };
-  return { reconciler: new ReportReconciler(api, running, workloads), failures: () => written.map(({ summary }) => summary.fail), leave, api, running };
+  return { reconciler: new ReportReconciler(api, running, workloads), failures: () => written.map(({ summary }) => summary.fail), leave, api, running, written, workload };
 }
 
 it('has no failures any more when the last pod is gone', async () => {
@@ -49,6 +49,14 @@ it('is written again, at once and a minute later, after a write whose answer was
   expect(await reconciler.reconcile(KEY)).toMatchObject({ againMs: 60_000 });
   await reconciler.reconcile(KEY);
   expect(failures()).toEqual([2, 2, 2]);
+});
+
+it('is made anew, as its pods’, when a Workload is being deleted whose pods have something to report', async () => {
+  const { reconciler, written, workload } = violating();
+  await reconciler.reconcile(KEY);
+  workload.deletionTimestamp = '2026-06-01T12:00:00Z';
+  await reconciler.reconcile(KEY);
+  expect(written.map(({ metadata: { name, ownerReferences } }) => [name, ownerReferences?.[0]?.uid])).toEqual([['enc-workload-shop', 'w1'], ['enc-workload-shop', 'p']]);
 });
 
 it('is left to go with a Workload that is being deleted', async () => {

@@ -48,8 +48,8 @@ export class ReportReconciler implements Reconciler {
   async reconcile(key: string): Promise<PassResult> {
     const [namespace = '', kind = '', name = ''] = key.split('/');
     const pods = this.running.ofSubject(key);
-    const subject = this.#subject({ namespace, kind, name }, pods);
     const judged = pods.flatMap(({ metadata: { uid } }) => this.running.judged(uid) ?? []).toSorted((a, b) => (a.pod < b.pod ? -1 : 1));
+    const subject = this.#subject({ namespace, kind, name }, pods, judged);
     if (!subject || judged.length === 0) return this.#ended(key, pods.length);
     const isClean = kind !== 'Workload' && !this.#written.has(key) && judged.every(hasNothingToReport);
     if (isClean && this.#hasNone(key, subject, pods)) return { quiet: NO_REPORT };
@@ -129,9 +129,12 @@ export class ReportReconciler implements Reconciler {
     return workload !== undefined && workload.metadata.deletionTimestamp === undefined;
   }
 
-  #subject({ namespace, kind, name }: { namespace: string; kind: string; name: string }, pods: readonly Pod[]): Subject | undefined {
+  #subject({ namespace, kind, name }: { namespace: string; kind: string; name: string }, pods: readonly Pod[], judged: readonly Judged[]): Subject | undefined {
     if (kind !== 'Workload') return pods.length === 0 ? undefined : ownedByPods(pods);
-    const uid = this.workloads.get(`${namespace}/${name}`)?.metadata.uid;
-    return uid === undefined ? undefined : { apiVersion: API_VERSION, kind, namespace, name, uid };
+    const { uid, deletionTimestamp } = this.workloads.get(`${namespace}/${name}`)?.metadata ?? {};
+    if (uid === undefined) return undefined;
+    // Deleted in the foreground, a Workload loses its report at once, and pods that only have its label run on.
+    const isLeft = deletionTimestamp !== undefined && !judged.every(hasNothingToReport);
+    return { ...(isLeft ? ownedByPods(pods) : {}), apiVersion: API_VERSION, kind, namespace, name, uid };
   }
 }

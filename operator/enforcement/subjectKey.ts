@@ -14,10 +14,13 @@ export function subjectOf({ metadata }: Pod): Subject {
   return { apiVersion: owner?.apiVersion ?? 'v1', kind: owner?.kind ?? 'Pod', namespace: metadata.namespace, name, uid };
 }
 
+/** Of namespace/name. */
+export const subjectKeyOfWorkload = (key: string): string => key.replace('/', '/Workload/');
+
 /** namespace/kind/name. */
 export function subjectKeyOf(pod: Pod): string {
   const workload = workloadKeyOf(pod);
-  if (workload !== undefined) return workload.replace('/', '/Workload/');
+  if (workload !== undefined) return subjectKeyOfWorkload(workload);
   const { namespace, kind, name } = subjectOf(pod);
   return `${namespace}/${kind}/${name}`;
 }

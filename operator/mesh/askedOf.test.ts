@@ -17,6 +17,7 @@ describe('a Service that asks the chain to share its calls', () => {
     ['a selector of Kubernetes too', service('app=api', undefined, { selector: { app: 'api' } }), 'TwoSelectors', 'spec.selector is set'],
     ['too many labels', service(Array.from({ length: 129 }, (_, index) => `l${index}=a`).join(',')), 'BadSelector', 'more than 128 labels'],
     ['too many ports', service('app=api', Array.from({ length: 257 }, (_, index) => ({ port: index + 1 }))), 'TooMany', 'has 257 ports'],
+    ['the name of another’s slice', { ...service('app=api'), metadata: { ...service('app=api').metadata, name: 'api-enc-ipv4-x' } }, 'BadName', 'give it another name'],
     ['no ports', service('app=api', []), 'BadPort', 'spec.ports is empty'],
   ])('is told of %s', (_name, object, code, message) => {
     expect(askedOf(object)).toEqual({ fault: { code, message: expect.stringContaining(message) as string } });

@@ -15,6 +15,8 @@ export const FIELD = `metadata.annotations[${ENDPOINTS_ANNOTATION}]`;
 export const MOST_ENDPOINTS = 256;
 /** Each is compared with every pod of the namespace. */
 const MOST_LABELS = 128;
+/** See emptySlice(). */
+const AS_A_SLICE = /-enc-ipv[46](-|$)/;
 
 export const isAsking = ({ metadata }: Pick<Service, 'metadata'>): boolean => metadata.annotations?.[ENDPOINTS_ANNOTATION] !== undefined;
 
@@ -32,6 +34,7 @@ export function askedOf({ metadata, spec }: Service): Asked | undefined {
   const fault = (code: string, message: string) => ({ fault: { code, message } });
   if (spec.selector && Object.keys(spec.selector).length > 0)
     return fault('TwoSelectors', `spec.selector is set, by which Kubernetes gives calls to every ready pod itself: remove it, for ${FIELD} names the pods, or remove the annotation`);
+  if (AS_A_SLICE.test(metadata.name)) return fault('BadName', 'metadata.name has "-enc-ipv" in it, so its EndpointSlices could be called as those of another Service: give it another name');
   const ports = (spec.ports ?? []).length;
   if (ports === 0) return fault('BadPort', 'spec.ports is empty: name the ports that the pods serve');
   if (ports > MOST_ENDPOINTS) return fault('TooMany', `spec.ports has ${ports} ports: the chain shares the calls of at most ${MOST_ENDPOINTS}; have several Services`);

@@ -62,5 +62,6 @@ export function isOrphanOf({ metadata, spec }: Deployment | Job, workload: Workl
   return workload.spec.kind === 'Deployment' && isFree && isDeepStrictEqual(spec['selector'], selectorOf(workload));
 }
 
-export const isOwnedBy = ({ metadata }: KubeObject, { metadata: { uid } }: Workload): boolean =>
-  metadata.ownerReferences?.some((owner) => owner.uid === uid) ?? false;
+/** Not where it has another controller: it could not be applied any more. */
+export const isOwnedBy = ({ metadata: { ownerReferences: owners = [] } }: KubeObject, { metadata: { uid } }: Workload): boolean =>
+  owners.some((owner) => owner.uid === uid) && !owners.some((owner) => owner.controller && owner.uid !== uid);

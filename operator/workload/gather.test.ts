@@ -7,7 +7,7 @@ import { anAgreement, aPolicy, aPolicySet, aRule } from '../../policy/testing/bu
 import type { Job } from '../../kube/kubeObject.js';
 import { DecisionBook } from '../ledger/decisionBook.js';
 import { silentLogger } from '../testing/silentLogger.js';
-import { wantedChild } from './child.js';
+import { isOwnedBy, wantedChild } from './child.js';
 import { AppliedChildren, gather, GoneJobs, type WorkloadSources } from './gather.js';
 
 it.each([
@@ -69,6 +69,22 @@ it('knows how its Job ended when that is gone, and takes no end of a former Work
   const sources = { client, namespaces: none, limitRanges: none, jobs: none, pods: none, decisions: { of: () => [] }, goneJobs, now: () => 0 } as unknown as WorkloadSources;
   const endWith = async (uid: string) => (await gather(sources, { ...object, metadata: { ...object.metadata, uid } }, () => undefined)).end?.to;
   expect([await endWith('u'), await endWith('next')]).toEqual(['Completed', undefined]);
+});
+
+it('keeps no end of a Job whose owner has a uid that Kubernetes did not make', () => {
+  const object = sample('Workload');
+  object.metadata.uid = 'u'.repeat(100_000);
+  const goneJobs = new GoneJobs();
+  goneJobs.remember({ ...wantedChild(object), status: { conditions: [{ type: 'Complete', status: 'True' }] } } as Job);
+  expect(goneJobs.endOf(object)).toBeUndefined();
+});
+
+it('takes no Deployment for its own that was given another controller', () => {
+  const object = sample('Workload');
+  object.metadata.uid = 'u';
+  const own = { apiVersion: 'v1', kind: 'Workload', name: 'w', uid: 'u' };
+  const owners = [[own], [{ ...own, controller: true }, { ...own, uid: 'other' }], [own, { ...own, uid: 'other', controller: true }]];
+  expect(owners.map((ownerReferences) => isOwnedBy({ metadata: { name: 'w', ownerReferences } }, object))).toEqual([true, true, false]);
 });
 
 it('takes no Deployment for missing in a namespace where they cannot be read', async () => {

@@ -15,6 +15,7 @@ import { endOf, isOwnedBy, type JobEnd } from './child.js';
 import { dataOf, hashOfTemplate } from './podTemplate.js';
 import { previewVerdict } from './previewVerdict.js';
 
+const UID_LENGTH = 36;
 /** That a status shows. */
 export const MAX_DECISIONS = 100;
 
@@ -74,9 +75,10 @@ export class AppliedChildren {
 /** How Jobs ended that were deleted, as by ttlSecondsAfterFinished, perhaps before the ledger was told: they would run again. */
 export class GoneJobs {
   readonly #ends = boundedCache<JobEnd>(10_000);
+  /** Whoever may edit it can give it an owner of any uid; Kubernetes makes UUIDs. */
   remember(job: Job): void {
     const [end, owner] = [endOf(job), job.metadata.ownerReferences?.find(({ controller }) => controller)];
-    if (end && owner) this.#ends.set(`${keyOf(job)} ${owner.uid}`, end);
+    if (end && owner && owner.uid.length <= UID_LENGTH) this.#ends.set(`${keyOf(job)} ${owner.uid}`, end);
   }
   endOf(workload: Workload): JobEnd | undefined {
     return this.#ends.get(`${keyOf(workload)} ${workload.metadata.uid}`);

@@ -24,7 +24,7 @@ async function decisionOf(podUid: string, { client, placements }: CheckContext):
   if (seen) return seen;
   const deadline = performance.now() + PATIENCE_MS;
   for (;;) {
-    const { value } = await client.getState<SchedulingDecision>(stateKeys.decision(podUid), { isExpected: true });
+    const { value } = await client.getState<SchedulingDecision>(stateKeys.decision(podUid), { confirm: 'absence' });
     // What has ended is over: nobody judged whether the pod may run there now, and its room is others'.
     if (value?.state === 'Failed' || value?.state === 'Completed') return undefined;
     if (value !== undefined || performance.now() >= deadline) return value;

@@ -12,7 +12,7 @@ import type { CheckContext } from './check.js';
 /** Pods are mutated before they are validated: a label may be a megabyte then, which validators would refuse to look for, each of them, again and again. */
 export async function workloadOf(namespace: string, pod: PodLike, { client }: CheckContext): Promise<WorkloadRecord | undefined> {
   const name = pod.metadata?.labels?.[LABELS.workload];
-  return name === undefined || !isLabelValue(name) ? undefined : (await client.getState<WorkloadRecord>(stateKeys.workload(namespace, name), { isExpected: true })).value;
+  return name === undefined || !isLabelValue(name) ? undefined : (await client.getState<WorkloadRecord>(stateKeys.workload(namespace, name), { confirm: 'absence' })).value;
 }
 
 /** Labels that say otherwise than the Workload they claim to belong to, or nothing: NetworkPolicies select by them. */

@@ -1,4 +1,4 @@
-// Kubernetes stores no object of more than 1.5 MiB: a pod that fills that could not be labelled as cut off, nor be asked to end, and would go on whatever policies say.
+// Kubernetes stores no object of more than 1.5 MiB: a pod that fills that could not be labelled as cut off, nor be asked to end, and would go on whatever policies say. A Workload's status would stay as it is.
 import { bulkErrors } from '../../api/validate/bulkErrors.js';
 import type { Violation } from '../../policy/types.js';
 import { guard } from '../../policy/violation.js';
@@ -20,14 +20,15 @@ const MEASURES = [(object: unknown) => Buffer.byteLength(JSON.stringify(object))
 const bulkOf = (object: AdmissionRequest['object']): string | undefined => bulkErrors((object?.metadata as { managedFields?: unknown } | undefined)?.managedFields)[0]?.message;
 
 /** Of one that is larger already, less is always right; and what the operator adds is what room is kept for. */
-export function sizeGuards({ user, object, oldObject }: AdmissionRequest, { operatorUser }: Pick<CheckContext, 'operatorUser'>): Violation[] {
+export function sizeGuards({ user, kind, object, oldObject }: AdmissionRequest, { operatorUser }: Pick<CheckContext, 'operatorUser'>): Violation[] {
   if (user === operatorUser) return [];
+  const what = kind.kind === 'Workload' ? 'the Workload' : 'the pod';
   const bulk = bulkOf(object);
-  if (bulk !== undefined && bulkOf(oldObject) === undefined) return [guard('TooLarge', `the pod's metadata.managedFields ${bulk}`, 'leave them out')];
+  if (bulk !== undefined && bulkOf(oldObject) === undefined) return [guard('TooLarge', `${what}'s metadata.managedFields ${bulk}`, 'leave them out')];
   for (const bytesOf of MEASURES) {
     const bytes = bytesOf(object);
     if (bytes <= MOST_BYTES || bytes <= bytesOf(oldObject)) continue;
-    return [guard('TooLarge', `the pod has ${bytes} bytes, as JSON or by an estimate of what etcd stores, and the operator needs room to write into it: at most ${MOST_BYTES} are let in`, 'put long texts, such as those in env or labels, into a ConfigMap')];
+    return [guard('TooLarge', `${what} has ${bytes} bytes, as JSON or by an estimate of what etcd stores, and the operator needs room to write into it: at most ${MOST_BYTES} are let in`, 'put long texts, such as those in env or labels, into a ConfigMap')];
   }
   return [];
 }

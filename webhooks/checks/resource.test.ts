@@ -249,6 +249,14 @@ describe('checkResource', () => {
   });
 });
 
+it('lets no Workload be filled by its metadata until its status does not fit', async () => {
+  const request = resourceRequest('Workload', workload());
+  const owned = (length: number) => ({ ...request.object, metadata: { ...request.object!.metadata, ownerReferences: [{ uid: 'x'.repeat(length) }] } });
+  const guardsOf = async (length: number) => (await checkResource({ ...request, operation: 'UPDATE', oldObject: request.object, object: owned(length) }, testContext()))?.guards;
+  expect(await guardsOf(36)).toBeUndefined();
+  expect(await guardsOf(1_500_000)).toMatchObject([{ name: 'TooLarge', message: expect.stringMatching(/^the Workload has \d+ bytes/) as string }]);
+});
+
 describe('checkStatus', () => {
   const request = (user: string) => resourceRequest('Workload', workload(), { operation: 'UPDATE', subResource: 'status', user });
   it('is for the operator alone', async () => {

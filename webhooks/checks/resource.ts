@@ -32,6 +32,7 @@ import { factsOf, type Check, type CheckContext, type Warn } from './check.js';
 import { enforcementOf } from './enforcement.js';
 import { freedNamespaces } from './freedNamespaces.js';
 import { proposedErrors, sizeErrors } from './ledgerErrors.js';
+import { sizeGuards } from './podSize.js';
 import { recordable } from './recordable.js';
 
 /** A verdict is on the chain for ever, and parts of a template can hold passwords. */
@@ -167,8 +168,9 @@ export const checkResource: Check = async (request, context) => {
   if (request.operation === 'DELETE') return pinned.length === 0 ? null : factsOf(request, context, { object: objectOf(request), guards: pinned });
   const taken = finalizerGuards(request, context);
   if (taken.length > 0) return factsOf(request, context, { object: objectOf(request), guards: taken });
-  if (asksNothing(request)) return null;
-  const question = await questionOf(request, context);
+  const filled = request.kind.kind === 'Workload' ? sizeGuards(request, context) : [];
+  if (asksNothing(request) && filled.length === 0) return null;
+  const question = filled.length > 0 ? { guards: filled } : await questionOf(request, context);
   return factsOf(request, context, { object: objectOf(request), ...question, guards: [...pinned, ...(question.guards ?? []), ...enforcedElsewhere(request)] });
 };
 
