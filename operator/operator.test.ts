@@ -296,6 +296,27 @@ it('tells, while it leads, when the agreement of an admitted pod ends', async ()
   expect(await expiry()).toBe(0);
 });
 
+it('places a pod that waited through an emergency as soon as a vote ends that', async () => {
+  const ledger = new GovernedChain(governedGenesis({ protocol: 2 }));
+  const client = new MemoryChain(ledger);
+  const emergency = ledger.propose({ kind: 'Emergency', action: 'HaltPlacement', node: '' }).transactionId;
+  ledger.vote(emergency, [0, 1, 2, 3]);
+  const labels = { 'enc.metanode.io/enforced': 'true' };
+  const its = { 'enc.metanode.io/data-classification': 'Internal', 'enc.metanode.io/data-region': 'EU' };
+  const pod = { metadata: { namespace: 'payments', name: 'held', uid: 'held-uid', resourceVersion: '1', labels: its }, spec: { schedulerName: 'enc-scheduler', containers: [{ name: 'main', image: 'demo:1' }] } } as unknown as Pod;
+  ledger.run('webhook', 'admission.verdict', honestVerdict(client.policySet(), pod, { time: ledger.nextTime, labels, workload: null }));
+  const api = clusterOf({ [RESOURCES.Pod.collection]: pod, [RESOURCES.Namespace.collection]: { metadata: { name: 'payments', uid: 'n', resourceVersion: '1', labels } } });
+  const [logger, metrics] = [silentLogger(), createMetrics()];
+  const operator = new Operator({ api, client, genesis: ledger.genesis, logger, metrics, informers: createInformers(api, logger, metrics), books: new PodBooks(client, logger), identity: 'one' });
+  await operator.start();
+  const answers = () => client.statements().filter(({ operationType }) => operationType === 'placement.request').map(({ code }) => code);
+  await vi.waitFor(() => expect(answers()).toEqual(['EmergencyHalt']), 10_000);
+  const proposal = ledger.propose({ kind: 'EmergencyConfirmation', emergency, keep: false }).transactionId;
+  client.commit([0, 1, 2, 3].map((index) => ledger.signAsValidator(index, 'proposal.vote', { proposal, approve: true })));
+  await vi.waitFor(() => expect(answers()).toEqual(['EmergencyHalt', 'Placed']), 10_000);
+  await operator.stop();
+}, 30_000);
+
 describe('after a vote', () => {
   const NAME = 'eu-to-us';
   const put = rulePut(NAME);

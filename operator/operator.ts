@@ -60,6 +60,11 @@ export interface OperatorOptions {
   dns?: ClusterDns | undefined;
 }
 
+const MAKE_WAY: readonly string[] = ['emergency.end', 'account.transfer', 'tenant.assign', 'tenant.agree'];
+/** A pod that waits may be placed now. A vote or a case can end an emergency, or bring a node back. */
+const makesWay = ({ outcome, operationType, code, object }: ReceiptPredicate): boolean =>
+  outcome === 'applied' && (MAKE_WAY.includes(operationType) || code === 'Executed' || object?.kind === 'Dispute');
+
 const SWEEP_MS = 5 * 60_000;
 /** Pods that wait for the new leader come first. The second finds those that were too young for the first. */
 const FIRST_SWEEPS_MS = [2_000, GRACE_MS + 15_000];
@@ -91,7 +96,6 @@ export class Operator {
   readonly #watch: EnforcementWatch;
   readonly #services: ServiceTable;
   readonly #lostNodes: LostNodes;
-  readonly #regions: NodeRegions;
   readonly #sampler: UsageSampler;
   readonly #chain: ChainWriter;
   readonly #journal: Journal;
@@ -117,7 +121,7 @@ export class Operator {
     this.#leftAside = new LeftAside([informers.workloads, informers.services], events);
     const pod = (uid: string) => this.#running.get(uid);
     const { now } = new ChainClock(client);
-    const regions = (this.#regions = new NodeRegions(client));
+    const regions = new NodeRegions(client);
     const allNodes = () => this.#informers.nodes.list().map(({ metadata }) => metadata.name);
     const sampler = (this.#sampler = new UsageSampler({ api, logger, silent: (nodes) => metrics.silentKubelets.set(nodes), runs: (node, uid) => pod(uid)?.spec.nodeName === node, nodes: () => new Set([...this.#nodesOfOurs(), ...hidden.suspects()]), allNodes, seen: (node, summary) => hidden.look(node, summary) }));
     const hidden = new HiddenPodWatch({ api, chain, events, logger, metrics, running: this.#running, node: (name) => this.#informers.nodes.get(name) });
@@ -260,6 +264,7 @@ export class Operator {
     this.#feed.onReceipt((predicate) => {
       for (const node of this.#lostNodes.receipt(predicate)) this.#nodeLostOrBack(node);
       if (predicate.outcome === 'applied') this.#applied(predicate);
+      if (makesWay(predicate)) waiting.somethingChanged();
       if (predicate.code === 'Admitted' && predicate.object?.uid) this.#controllers.admitted(predicate.object.uid);
       // A vote may have changed or removed what their objects say is in force. Under protocol version 1 a pass would put back what it removed.
       if (predicate.operationType === 'proposal.execute' && protocolOf(this.options.client.policySet()) >= 2) for (const { addAll } of [bisoPolicies, trafficRules]) addAll();
@@ -282,10 +287,6 @@ export class Operator {
     const { encClusters, nodes, waiting, partChanged } = this.#controllers;
     switch (operationType) {
       case 'node.commit':
-        nodes.queue.add(object!.name);
-        this.#watch.node(object!.name);
-        this.#learnRegion(object!.name, details);
-        return this.#nodesChanged();
       case 'node.remove':
         nodes.queue.add(object!.name);
         this.#watch.node(object!.name);
@@ -301,8 +302,6 @@ export class Operator {
         // One that the copy of the cluster does not have yet is not gone: it is looked at when it comes.
         for (const { podUid } of groupOf(details)) if (this.#running.get(podUid)) this.#controllers.scheduler.queue.add(podUid);
         return partChanged(this.#running.get(object?.uid ?? ''));
-      case 'emergency.end':
-        return waiting.somethingChanged();
       case 'workload.remove':
         for (const key of encClusters.refusals.keys()) encClusters.refusals.forget(key);
         return encClusters.addAll();
@@ -330,11 +329,6 @@ export class Operator {
     const nodes = new Set<string>();
     for (const { spec } of this.#running.all()) if (spec.schedulerName === SCHEDULER_NAME && spec.nodeName !== undefined) nodes.add(spec.nodeName);
     return nodes;
-  }
-
-  #learnRegion(node: string, details: unknown): void {
-    const region = (details as { region?: string } | undefined)?.region;
-    if (region !== undefined) this.#regions.learn(node, region);
   }
 
   /** Its pods are placed again, or waiting ones may go there. */

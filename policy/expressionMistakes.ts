@@ -24,11 +24,11 @@ function lostKey(node: ASTNode): ExpressionFault | undefined {
 /** Names decide when a rule is asked: one that seems to read `node` is not at admission. */
 function hiddenVariable(node: ASTNode): ExpressionFault | undefined {
   const variable = node.op === 'rcall' && LOOPS.includes(node.args[0]) ? node.args[2][0] : undefined;
-  if (variable?.op !== 'id' || !MEMBERS.has(variable.args)) return undefined;
+  if (variable?.op !== 'id' || !(MEMBERS.has(variable.args) || variable.args === 'agreements')) return undefined;
   return { message: `calls the variable of a loop ${variable.args}, as one of the request; give it another name`, position: variable.start };
 }
 
-/** The facts have what a pod asks of these under other keys (pod/placeWords.ts). */
+/** The facts have what a pod asks of these partly under other keys (pod/placeWords.ts). */
 const PLACE_KEYS: readonly unknown[] = [LABELS.region, LABELS.zone, COMMITTED_LABELS.region, COMMITTED_LABELS.zone];
 
 function keyOfLabels(node: ASTNode): ASTNode[] {
@@ -41,7 +41,7 @@ function placeInSelector(tree: ASTNode, nodes: readonly ASTNode[]): ExpressionFa
   if (!membersOf(tree, 'pod').has('nodeSelector')) return undefined;
   const ofLabels = new Set(nodes.flatMap(keyOfLabels));
   const key = nodes.find((node) => node.op === 'value' && PLACE_KEYS.includes(node.args) && !ofLabels.has(node));
-  return key && { message: `looks for "${String(key.args)}" in pod.nodeSelector, which has regions and zones under other keys; ask pod.pinnedRegions, node.region or node.zone`, position: key.start };
+  return key && { message: `names "${String(key.args)}" and reads pod.nodeSelector, which does not have regions and zones as the pod wrote them; ask pod.pinnedRegions, node.region or node.zone`, position: key.start };
 }
 
 /** To be asked after its types are checked. */

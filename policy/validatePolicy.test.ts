@@ -85,8 +85,8 @@ it.each([
   ['[pod.labels].all(m, !has(m.team.lead))', 'asks has() of something that is no label'],
   ['{"a": false, "a": true}[pod.labels.team]', 'has the key "a" twice at character 14'],
   ['pod.containers.all(node, node.runAsNonRoot)', 'calls the variable of a loop node, as one of the request; give it another name at character 20'],
-  ['!("topology.kubernetes.io/zone" in pod.nodeSelector)', 'looks for "topology.kubernetes.io/zone" in pod.nodeSelector, which has regions and zones under other keys; ask pod.pinnedRegions'],
-  ['pod.nodeSelector.all(k, k != "enc.metanode.io/region")', 'looks for "enc.metanode.io/region" in pod.nodeSelector'],
+  ['!("topology.kubernetes.io/zone" in pod.nodeSelector)', 'names "topology.kubernetes.io/zone" and reads pod.nodeSelector, which does not have regions and zones as the pod wrote them; ask pod.pinnedRegions'],
+  ['pod.nodeSelector.all(k, k != "enc.metanode.io/region")', 'names "enc.metanode.io/region" and reads pod.nodeSelector'],
 ])('refuses a value that there is not: %s', (expression, says) => {
   const { spec } = aPolicy('p', { rules: [aRule({ requirement: { expression } })] });
   expect(validateBisoPolicy(spec)).toMatchObject([{ path: 'spec.rules[0].requirement.expression', message: expect.stringContaining(says) as string }]);

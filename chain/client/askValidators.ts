@@ -173,7 +173,7 @@ export class Validators {
       };
       /** Once: it has mostly got its block by then, and another's bytes can draw the round out past the deadline. */
       const askAgain = (endpoint: Endpoint, fault: Fault): void => {
-        if (done.signal.aborted || askedAgain.has(endpoint) || performance.now() >= deadline) return;
+        if (done.signal.aborted || askedAgain.has(endpoint)) return;
         askedAgain.add(endpoint);
         faults.splice(faults.indexOf(fault), 1);
         order.push(...order.splice(order.indexOf(endpoint), 1));

@@ -65,3 +65,15 @@ it('a validator that is silent gains no time from the bytes of another read', as
   // These bytes would be worth 12 s.
   expect(await settlesWithin(small, 8_000)).toBe(true);
 }, 30_000);
+
+it('a list does not fail while one validator buys time with blanks and two were a block behind', async () => {
+  network.chain.commit({ 'node/1': 1 });
+  const client = await network.startedClient({ timing: { callMs: 2_000 } });
+  const [liar, ...lagging] = network.validators.slice(1);
+  liar!.fault = (path) => (path === '/v1/state-list' ? 'blanks' : undefined);
+  for (const validator of lagging) {
+    validator.frozenAt = 1;
+    validator.tamper = (answer, path) => (path === '/v1/state-list' && (validator.frozenAt = undefined), answer);
+  }
+  expect(await client.listState('node/')).toEqual([{ key: 'node/1', value: 1 }]);
+}, 30_000);

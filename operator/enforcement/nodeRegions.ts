@@ -38,11 +38,6 @@ export class NodeRegions {
     return remembered(this.#records, node, async () => (await this.client.getState<NodeRecord>(stateKeys.node(node))).value);
   }
 
-  /** From a verified receipt. */
-  learn(node: string, region: string): void {
-    this.#regions.set(node, Promise.resolve(region));
-  }
-
   /** Its labels may have changed; its region has not. */
   reported(node: string): void {
     this.#records.delete(node);

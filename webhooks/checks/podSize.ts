@@ -16,16 +16,18 @@ function storedBytes(value: unknown): number {
 }
 /** As it is read here, and as it is stored. */
 const MEASURES = [(object: unknown) => Buffer.byteLength(JSON.stringify(object)), storedBytes];
+/** A custom resource is stored as Go's JSON, which writes these as \u003c. */
+const escapedBytes = (object: unknown): number => Buffer.byteLength(JSON.stringify(object).replaceAll(/[<>&\u2028\u2029]/g, '\\u003c'));
 /** Only these can be of any depth; of the deepest that can be read here now, a later change could not be. */
 const bulkOf = (object: AdmissionRequest['object']): string | undefined => bulkErrors((object?.metadata as { managedFields?: unknown } | undefined)?.managedFields)[0]?.message;
 
 /** Of one that is larger already, less is always right; and what the operator adds is what room is kept for. */
 export function sizeGuards({ user, kind, object, oldObject }: AdmissionRequest, { operatorUser }: Pick<CheckContext, 'operatorUser'>): Violation[] {
   if (user === operatorUser) return [];
-  const what = kind.kind === 'Workload' ? 'the Workload' : 'the pod';
+  const [what, measures] = kind.kind === 'Workload' ? ['the Workload', [escapedBytes]] : ['the pod', MEASURES];
   const bulk = bulkOf(object);
   if (bulk !== undefined && bulkOf(oldObject) === undefined) return [guard('TooLarge', `${what}'s metadata.managedFields ${bulk}`, 'leave them out')];
-  for (const bytesOf of MEASURES) {
+  for (const bytesOf of measures) {
     const bytes = bytesOf(object);
     if (bytes <= MOST_BYTES || bytes <= bytesOf(oldObject)) continue;
     return [guard('TooLarge', `${what} has ${bytes} bytes, as JSON or by an estimate of what etcd stores, and the operator needs room to write into it: at most ${MOST_BYTES} are let in`, 'put long texts, such as those in env or labels, into a ConfigMap')];

@@ -251,10 +251,10 @@ describe('checkResource', () => {
 
 it('lets no Workload be filled by its metadata until its status does not fit', async () => {
   const request = resourceRequest('Workload', workload());
-  const owned = (length: number) => ({ ...request.object, metadata: { ...request.object!.metadata, ownerReferences: [{ uid: 'x'.repeat(length) }] } });
-  const guardsOf = async (length: number) => (await checkResource({ ...request, operation: 'UPDATE', oldObject: request.object, object: owned(length) }, testContext()))?.guards;
-  expect(await guardsOf(36)).toBeUndefined();
-  expect(await guardsOf(1_500_000)).toMatchObject([{ name: 'TooLarge', message: expect.stringMatching(/^the Workload has \d+ bytes/) as string }]);
+  const owned = (uid: string) => ({ ...request.object, metadata: { ...request.object!.metadata, ownerReferences: [{ uid }] } });
+  const guardsOf = async (uid: string) => (await checkResource({ ...request, operation: 'UPDATE', oldObject: request.object, object: owned(uid) }, testContext()))?.guards;
+  expect(await guardsOf('u')).toBeUndefined();
+  for (const uid of ['x'.repeat(1_500_000), '<'.repeat(262_000)]) expect(await guardsOf(uid)).toMatchObject([{ name: 'TooLarge', message: expect.stringMatching(/^the Workload has \d+ bytes/) as string }]);
 });
 
 describe('checkStatus', () => {

@@ -38,9 +38,11 @@ export class GovernedChain extends ReadyChain {
   }
 
   asValidator<T extends TransactionType>(index: number, type: T, payload: Payloads[T]): TransactionResult {
+    return this.commit([this.signAsValidator(index, type, payload)]).results[0]!;
+  }
+  signAsValidator<T extends TransactionType>(index: number, type: T, payload: Payloads[T]): string {
     const { publicKey, privateKey } = VALIDATOR_KEYS[index]!;
-    const raw = encodeTransaction(signTransaction(this.body('operator', type, payload, { sender: publicKey }), privateKey));
-    return this.commit([raw]).results[0]!;
+    return encodeTransaction(signTransaction(this.body('operator', type, payload, { sender: publicKey }), privateKey));
   }
 
   /** An empty block, so much later; the receipts of what happened in it by itself. */
