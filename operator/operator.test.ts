@@ -14,6 +14,7 @@ import { testGenesis } from '../chain/ledger/testing/testGenesis.js';
 import { stateKeys, type Genesis, type NodeRecord, type Payloads } from '../chain/types.js';
 import { createInformers } from './informers.js';
 import { PodBooks } from './ledger/podBooks.js';
+import { LostNodes } from './node/lostNodes.js';
 import { Operator } from './operator.js';
 import type { KubeApi } from '../kube/kubeApi.js';
 import { KubeError } from '../kube/kubeError.js';
@@ -316,6 +317,26 @@ it('places a pod that waited through an emergency as soon as a vote ends that', 
   await vi.waitFor(() => expect(answers()).toEqual(['EmergencyHalt', 'Placed']), 10_000);
   await operator.stop();
 }, 30_000);
+
+it('hears that a node is back, also while it lists the nodes and the blocks of before do not come', async () => {
+  const ledger = new ReadyChain({}, testGenesis({ protocol: 2 }));
+  const client = new MemoryChain(ledger);
+  expect(ledger.run('node-operator', 'node.lost', { name: 'eu-1', reason: 'reboot' })).toMatchObject({ code: 'Lost' });
+  const [onBlock, listState] = [client.onBlock.bind(client), client.listState.bind(client)];
+  vi.spyOn(client as ChainClient, 'onBlock').mockImplementation((listener, fromHeight) => (fromHeight ? () => undefined : onBlock(listener)));
+  vi.spyOn(client, 'listState').mockImplementation(async (prefix) => {
+    const listed = await listState(prefix);
+    if (prefix === stateKeys.beat('')) client.commit([ledger.sign('node-operator', 'node.beat', { nodes: ['eu-1'] }, { operationId: randomUUID() })]);
+    return listed;
+  });
+  const receipt = vi.spyOn(LostNodes.prototype, 'receipt');
+  const [api, logger, metrics] = [clusterOf({}), silentLogger(), createMetrics()];
+  const operator = new Operator({ api, client, genesis: ledger.genesis, logger, metrics, informers: createInformers(api, logger, metrics), books: new PodBooks(client, logger), identity: 'one' });
+  await operator.start();
+  expect((receipt.mock.contexts[0] as LostNodes).why('eu-1')).toBeUndefined();
+  receipt.mockRestore();
+  await operator.stop();
+});
 
 describe('after a vote', () => {
   const NAME = 'eu-to-us';

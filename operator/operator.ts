@@ -19,7 +19,7 @@ import { Journal } from './journal/journal.js';
 import { JournalStore, type JournalPlace } from './journal/journalStore.js';
 import { LeftAside } from './leftAside.js';
 import { ChainClock } from './ledger/chainClock.js';
-import { ChainFeed } from './ledger/chainFeed.js';
+import { ChainFeed, predicatesOf } from './ledger/chainFeed.js';
 import { ChainWriter } from './ledger/chainWriter.js';
 import { groupOf } from './ledger/decisionBook.js';
 import type { NodeAccounts } from './ledger/nodeAccounts.js';
@@ -92,6 +92,7 @@ export class Operator {
   readonly #informers: Informers;
   readonly #controllers: Controllers;
   readonly #feed: ChainFeed;
+  readonly #validators: ValidatorWatch;
   readonly #running = new RunningPods();
   readonly #watch: EnforcementWatch;
   readonly #services: ServiceTable;
@@ -114,7 +115,7 @@ export class Operator {
     this.#lostNodes = new LostNodes(genesis.consensus.blockTimeMs);
     this.#feed = new ChainFeed(client, logger);
     this.#services = new ServiceTable(client, logger, ({ serviceId }) => this.#controllers.services.queue.add(serviceId));
-    const validators = new ValidatorWatch(client, genesis.consensus);
+    const validators = (this.#validators = new ValidatorWatch(client, genesis.consensus));
     const chain = (this.#chain = new ChainWriter(client, metrics, options.mayWrite));
     const journal = (this.#journal = new Journal({ api, client, chain, logger, store: options.journal && new JournalStore(api, logger, options.journal) }));
     const events = new EventRecorder(api, logger, identity);
@@ -154,7 +155,6 @@ export class Operator {
     this.#watch = new EnforcementWatch({ client, running: this.#running, admissions, regions, queues: this.#controllers, report: this.#controllers.report, turned, now });
     this.#feed.onBlock((block) => {
       this.#watch.block();
-      validators.block(block);
       this.#lostNodes.block(block);
     });
     this.#followCluster();
@@ -168,10 +168,7 @@ export class Operator {
     await Promise.all([catchUpInformers(this.#informers), books.start(), this.#journal.resume(), client.catchUp()]);
     const placed = [...books.admissions.all()].filter(({ object, cluster }) => books.decisions.known(object.uid) && this.#informers.encClusters.get(cluster ?? ''));
     await untilHeardOf(api, placed, (uid) => this.#running.get(uid) !== undefined);
-    const { height } = client.head();
-    const [nodes, beats] = await Promise.all([client.listState<NodeRecord>(stateKeys.node('')), client.listState<{ name: string; time: number }>(stateKeys.beat(''))]);
-    this.#lostNodes.begin(nodes.map(({ value }) => value), beats.map(({ value }) => value), height);
-    this.#feed.start(Math.max(1, height - WINDOW_BLOCKS));
+    await this.#startFeed();
     // Before anything is done by it: a Service whose sharing is not known yet looks like one that nobody serves.
     await this.#services.start();
     for (const controller of this.#controllers.all) controller.start();
@@ -215,6 +212,20 @@ export class Operator {
     this.#stopped = true;
     await Promise.all(this.#controllers.all.map((controller) => controller.stop()));
     await this.#journal.stop();
+  }
+
+  async #startFeed(): Promise<void> {
+    const { client } = this.options;
+    const { height } = client.head();
+    this.#feed.since(Math.max(1, height - WINDOW_BLOCKS), (block) => {
+      this.#validators.block(block);
+      this.#lostNodes.pace(block);
+      if (block.header.height <= height) for (const predicate of predicatesOf(block)) this.#addInstructed(this.#controllers.receipts.note(predicate));
+    });
+    await this.#feed.start(async () => {
+      const [nodes, beats] = await Promise.all([client.listState<NodeRecord>(stateKeys.node('')), client.listState<{ name: string; time: number }>(stateKeys.beat(''))]);
+      this.#lostNodes.begin(nodes.map(({ value }) => value), beats.map(({ value }) => value), height);
+    });
   }
 
   #followCluster(): void {

@@ -15,7 +15,8 @@ export class LatestReceipts {
   /** Returns the proposal or case that it is about, if any. */
   note({ object, receiptId, blockHeight, outcome }: ReceiptPredicate): string | undefined {
     if (!object || !KINDS.includes(object.kind) || outcome !== 'applied') return undefined;
-    this.#known.set(object.name, { id: receiptId, height: blockHeight });
+    // Those of before a takeover are read while new ones come.
+    if (blockHeight >= (this.of(object.name)?.height ?? 0)) this.#known.set(object.name, { id: receiptId, height: blockHeight });
     return object.name;
   }
 }

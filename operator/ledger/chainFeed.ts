@@ -7,11 +7,13 @@ import type { Logger } from '../runtime/logger.js';
 
 export type ReceiptListener = (predicate: ReceiptPredicate) => void;
 
+export const predicatesOf = ({ statements }: FinalisedBlock): ReceiptPredicate[] => statements.map((text) => (JSON.parse(text) as Statement).predicate);
+
 export class ChainFeed {
   readonly #receipts: ReceiptListener[] = [];
   readonly #blocks: ((block: FinalisedBlock) => void)[] = [];
   readonly #policies: (() => void)[] = [];
-  #unsubscribe: (() => void)[] = [];
+  readonly #unsubscribe: (() => void)[] = [];
 
   constructor(
     private readonly client: ChainClient,
@@ -28,20 +30,28 @@ export class ChainFeed {
     this.#policies.push(listener);
   }
 
-  /** From `fromHeight` on; the client must have been started. */
-  start(fromHeight?: number): void {
-    this.#unsubscribe = [this.client.onBlock((block) => this.#block(block), fromHeight), this.client.onPolicySet((set) => this.#policySet(set))];
+  /**
+   * Every block after the client's head, as it comes: what the ledger decides is never known here before what led to it. Those that come while `first` reads what
+   * there was follow when it is done. The client must have been started.
+   */
+  async start(first: () => Promise<void>): Promise<void> {
+    let held: FinalisedBlock[] | undefined = [];
+    this.#unsubscribe.push(this.client.onBlock((block) => (held ? held.push(block) : this.#block(block))), this.client.onPolicySet((set) => this.#policySet(set)));
+    await first();
+    for (const block of held) this.#block(block);
+    held = undefined;
+  }
+  /** Every block from a past one on, in order, and so the new ones late until the past ones are read. */
+  since(fromHeight: number, listener: (block: FinalisedBlock) => void): void {
+    this.#unsubscribe.push(this.client.onBlock(listener, fromHeight));
   }
   stop(): void {
-    for (const unsubscribe of this.#unsubscribe) unsubscribe();
+    for (const unsubscribe of this.#unsubscribe.splice(0)) unsubscribe();
   }
 
   #block(block: FinalisedBlock): void {
     for (const listener of this.#blocks) listener(block);
-    for (const text of block.statements) {
-      const { predicate } = JSON.parse(text) as Statement;
-      for (const listener of this.#receipts) listener(predicate);
-    }
+    for (const predicate of predicatesOf(block)) for (const listener of this.#receipts) listener(predicate);
   }
 
   #policySet({ policyHeight }: PolicySet): void {

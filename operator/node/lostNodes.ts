@@ -17,6 +17,16 @@ interface Beat {
   account: string;
 }
 
+type BeatBody = SignedTransaction<'node.beat'>['body'];
+
+/** Anybody may send one for somebody else's nodes; the ledger refuses it. */
+const beatsIn = ({ transactions, statements }: FinalisedBlock): BeatBody[] =>
+  transactions.flatMap((raw, index) => {
+    if (!raw.includes('"type":"node.beat"')) return [];
+    const { body } = JSON.parse(raw) as SignedTransaction;
+    return body.type === 'node.beat' && (JSON.parse(statements[index]!) as Statement).predicate.outcome === 'applied' ? [body as BeatBody] : [];
+  });
+
 export class LostNodes {
   readonly #lost = new Map<string, string>();
   /** The last one of each node that beats. */
@@ -25,6 +35,9 @@ export class LostNodes {
   readonly #beating = new Map<string, { since: number; last: number }>();
   /** Height of what the ledger said at the beginning. */
   #begunAt = 0;
+  /** Heights of the last block that block() and that pace() got. */
+  #heardAt = 0;
+  #pacedAt = 0;
   /** Time of the last block. */
   #last = 0;
   /** Times of the first blocks after the chain stood still, or since this looks; the newest first. */
@@ -37,26 +50,30 @@ export class LostNodes {
 
   /** What the ledger says at the beginning, at `height` or later: a node may have fallen silent while no operator looked, as one that ran there. */
   begin(nodes: readonly NodeRecord[], beats: readonly { name: string; time: number }[], height: number): void {
-    this.#begunAt = height;
+    this.#begunAt = this.#heardAt = height;
     for (const { name, lost } of nodes) if (lost !== undefined) this.#lost.set(name, lost);
     const accounts = new Map(nodes.map(({ name, operator }) => [name, operator]));
     for (const { name, time } of beats) this.#beats.set(name, { time, account: accounts.get(name) ?? '' });
   }
 
-  /** To be called with every block, before its receipts. */
-  block({ header: { height, timestamp }, transactions, statements }: FinalisedBlock): void {
+  /** To be called with every block after the beginning, before its receipts. */
+  block(block: FinalisedBlock): void {
+    const { height, timestamp } = block.header;
+    // What the ledger said at the beginning is newer. A node that was removed since would be silent for ever, and declared lost again each second.
+    if (height <= this.#begunAt) return;
+    this.#heardAt = height;
+    for (const { sender, payload } of beatsIn(block))
+      for (const name of payload.nodes) this.#beats.set(name, { time: Math.max(timestamp, this.#beats.get(name)?.time ?? 0), account: sender });
+  }
+
+  /** To be called with the blocks before the beginning and with all after it, in order: they tell whether the chain or an agent stood still. */
+  pace(block: FinalisedBlock): void {
+    const { height, timestamp } = block.header;
+    this.#pacedAt = height;
     this.#runsAt(timestamp);
-    for (const [index, raw] of transactions.entries()) {
-      if (!raw.includes('"type":"node.beat"')) continue;
-      const { body } = JSON.parse(raw) as SignedTransaction;
-      // Anybody may send one for somebody else's nodes; the ledger refuses it.
-      if (body.type !== 'node.beat' || (JSON.parse(statements[index]!) as Statement).predicate.outcome !== 'applied') continue;
-      const before = this.#beating.get(body.sender);
-      this.#beating.set(body.sender, { since: before && timestamp - before.last <= NODE_SILENT_MS ? before.since : timestamp, last: timestamp });
-      // What the ledger said at the beginning is newer. A node that was removed since would be silent for ever, and declared lost again each second.
-      if (height <= this.#begunAt) continue;
-      for (const name of (body as SignedTransaction<'node.beat'>['body']).payload.nodes)
-        this.#beats.set(name, { time: Math.max(timestamp, this.#beats.get(name)?.time ?? 0), account: body.sender });
+    for (const { sender } of beatsIn(block)) {
+      const before = this.#beating.get(sender);
+      this.#beating.set(sender, { since: before && timestamp - before.last <= NODE_SILENT_MS ? before.since : timestamp, last: timestamp });
     }
   }
 
@@ -85,6 +102,7 @@ export class LostNodes {
 
   /** Those that are silent as of the last block. While the chain stood still nobody could be heard, and all machines may have been paused: each has its time again. */
   toBeDeclared(isReady: (node: string) => boolean): string[] {
+    if (this.#pacedAt < this.#heardAt) return [];
     const hasRun = this.#last - (this.#resumed[0] ?? 0) > NODE_SILENT_MS + MARGIN_MS;
     return this.silent(this.#last, isReady).filter((name) => hasRun || this.#beats.get(name)!.time < (this.#resumed[MOST_PAUSES] ?? 0));
   }
