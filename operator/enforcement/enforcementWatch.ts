@@ -110,6 +110,8 @@ export class EnforcementWatch {
     } else running.put(object);
     // Left behind by its controller, or adopted.
     if (change.type === 'updated' && subjectKeyOf(change.old) !== subjectKeyOf(object)) for (const pod of [change.old, object]) this.sources.report(pod);
+    // Its report may have been collected.
+    if (change.type === 'updated' && object.metadata.deletionTimestamp !== undefined) this.sources.report(object);
     if (change.type === 'updated' && !matters(change.old, object)) return;
     // It was judged for this node when it was placed: what its start changes is looked at once.
     queues.enforcement.queue.addAfter(object.metadata.uid, change.type === 'deleted' ? 0 : SETTLED_MS);

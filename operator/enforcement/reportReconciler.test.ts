@@ -59,6 +59,16 @@ it('is made anew, as its pods’, when a Workload is being deleted whose pods ha
   expect(written.map(({ metadata: { name, ownerReferences } }) => [name, ownerReferences?.[0]?.uid])).toEqual([['enc-workload-shop', 'w1'], ['enc-workload-shop', 'p']]);
 });
 
+it('is made anew after each change of a pod that owns it and is being deleted', async () => {
+  const { reconciler, written, running } = violating({ deletionTimestamp: '2026-06-01T12:00:00Z' });
+  const pod = running.get('p')!;
+  for (const [resourceVersion, deletionTimestamp] of [['1'], ['2'], ['3', 'soon'], ['3', 'soon'], ['4', 'soon']]) {
+    running.put({ ...pod, metadata: { ...pod.metadata, resourceVersion, deletionTimestamp } });
+    await reconciler.reconcile(KEY);
+  }
+  expect(written).toHaveLength(3);
+});
+
 it('is left to go with a Workload that is being deleted', async () => {
   const { reconciler, failures, leave } = violating({ deletionTimestamp: '2026-06-01T12:00:00Z' });
   await reconciler.reconcile(KEY);

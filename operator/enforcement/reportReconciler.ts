@@ -29,6 +29,10 @@ function ownedByPods(pods: readonly Pod[]): Subject {
   return { ...subjectOf(oldest[0]!), owners: oldest.map(({ metadata: { name, uid } }) => ({ apiVersion: 'v1', kind: 'Pod', name, uid })) };
 }
 
+/** Their versions. Each deletion in the foreground has the report collected, and the pod may run on for its grace period. */
+const endingOwners = ({ owners = [] }: Subject, pods: readonly Pod[]): string[] =>
+  pods.flatMap(({ metadata: { uid, deletionTimestamp, resourceVersion = '' } }) => (deletionTimestamp !== undefined && owners.some((owner) => owner.uid === uid) ? [resourceVersion] : []));
+
 export class ReportReconciler implements Reconciler {
   readonly name = 'PolicyReport';
   /** Whole seconds, as objects' times are. */
@@ -54,7 +58,7 @@ export class ReportReconciler implements Reconciler {
     const isClean = kind !== 'Workload' && !this.#written.has(key) && judged.every(hasNothingToReport);
     if (isClean && this.#hasNone(key, subject, pods)) return { quiet: NO_REPORT };
     const report = policyReport(subject, judged);
-    const hash = hashOfJson(report);
+    const hash = hashOfJson([report, endingOwners(subject, pods)]);
     if (this.#written.get(key)?.hash === hash) return { quiet: 'the report says so already' };
     if (await this.#write(report, isClean).catch((error: unknown) => this.#failed(key, subject, error))) return this.#wrote(key, subject, hash);
     if (isClean) this.#without.add(key);

@@ -1,9 +1,10 @@
 // What becomes of an object that the ledger refuses: nothing else may call for another pass.
 import { expect, it, vi } from 'vitest';
 import type { BisoPolicy, Workload } from '../../api/index.js';
-import { FINALIZER } from '../../api/labels.js';
+import { FINALIZER, RUNTIME_LABELS } from '../../api/labels.js';
 import { sample } from '../../api/testing/samples.js';
 import { aPolicySet } from '../../policy/testing/builders.js';
+import type { Journal } from '../journal/journal.js';
 import type { PolicySetReader } from '../ledger/policySetReader.js';
 import { RefusalMemory } from '../ledger/refusalMemory.js';
 import { policyObjectKind } from '../policyObject/policyObjectKind.js';
@@ -12,9 +13,10 @@ import { describeError } from '../../kube/describeError.js';
 import type { Informer } from '../../kube/informer.js';
 import { KubeError } from '../../kube/kubeError.js';
 import { journalTelling } from '../testing/journalTelling.js';
-import type { WorkloadSources } from '../workload/gather.js';
+import type { SeenWorkload, WorkloadSources } from '../workload/gather.js';
 import { workloadKind } from '../workload/workloadKind.js';
 import type { Hands } from './carryOut.js';
+import type { Plan } from './plan.js';
 import { REFUSAL_STANDS_MS } from './registration.js';
 import { ResourceReconciler } from './resourceReconciler.js';
 
@@ -92,6 +94,21 @@ it('a Workload without ready pods says in its status why a pass failed, and one 
   expect(Object.keys(written.at(-1)!.status)).toEqual(['conditions']);
   await reconciler.showFailure('w', { code: 'Invalid', message: `${'x'.repeat(40_000)}; the cure` }, 1);
   expect(JSON.stringify(written.at(-1)!.status)).toMatch(/"message":"x{600,700}…x{200,250}; the cure"/);
+});
+
+it.each(['True', 'False'] as const)('a Workload whose Deployment cannot be written says that it is Red and its pod cut off, after Ready was %s', async (ready) => {
+  const object = sample('Workload');
+  Object.assign(object.metadata, { uid: 'u', generation: 1 });
+  object.status = { state: 'Running', light: 'Green', observedGeneration: 1, readyReplicas: 1, conditions: [{ type: 'Ready', status: ready, reason: 'Running', message: '', lastTransitionTime: '' }] };
+  const seen = { object, preview: { light: 'Red' }, pods: [{ metadata: { name: 'w-1', labels: { [RUNTIME_LABELS.cut]: 'true' } } }] } as unknown as SeenWorkload;
+  const kind = { ...workloadKind({} as WorkloadSources), gather: async () => seen, plan: () => ({ steps: [{ do: 'apply' }], why: '' }) as Plan };
+  const patch = vi.fn(async () => object);
+  const error = new KubeError('Invalid', 422, 'spec.selector: field is immutable');
+  const hands = { api: { patch }, chain: { send: async () => ({}) }, journal: { during: () => Promise.reject(error) } } as unknown as Hands & { journal: Journal };
+  const reconciler = new ResourceReconciler(kind, { get: () => object } as unknown as Informer<Workload>, hands, new RefusalMemory(REFUSAL_STANDS_MS), { record: async () => undefined } as unknown as EventRecorder);
+  await expect(reconciler.reconcile('w')).rejects.toBe(error);
+  await reconciler.showFailure('w', describeError(error), 1);
+  expect((patch.mock.lastCall as unknown[])[2]).toMatchObject({ status: { light: 'Red', conditions: expect.arrayContaining([expect.objectContaining({ type: 'Ready', status: 'False', reason: 'CutOff' })]) as object } });
 });
 
 it('has one receipt of its release, however often its finalizer cannot be taken off', async () => {

@@ -25,6 +25,12 @@ export interface CommonStatus {
 /** What a kind decides of its status; times, observedGeneration and latestReceipt are added. */
 export type StatusPart<R extends Resource> = Omit<NonNullable<R['status']>, keyof CommonStatus> & { conditions: ConditionInput[] };
 
+export interface Urgent {
+  light?: string;
+  conditions: ConditionInput[];
+}
+const NOTHING_URGENT: Urgent = { conditions: [] };
+
 /** What is particular to one kind. `plan` and `status` are pure. */
 export interface ResourceKind<R extends Resource, Seen> {
   kind: R['kind'];
@@ -34,6 +40,8 @@ export interface ResourceKind<R extends Resource, Seen> {
   status(seen: Seen, present: NonNullable<R['status']>): StatusPart<R>;
   /** What its status says besides when a pass failed. */
   failure?(present: Partial<NonNullable<R['status']>>, message: string, object: R): Partial<NonNullable<R['status']>>;
+  /** What its status says also when the steps of a pass fail, which whoever edits its children can bring about. */
+  urgent?(seen: Seen): Urgent;
   /** A receipt of what happened to it on the chain, which may be newer than that of the last pass. */
   latestReceipt?(seen: Seen): ReceiptReference | undefined;
   /** Keeps what was learnt from applying children. */
@@ -47,6 +55,8 @@ interface Memory {
   failure: string | undefined;
   /** Generation that the last pass was about. */
   tried?: number;
+  /** Of the last pass, while that has not written its status. */
+  urgent?: Urgent | undefined;
   /** Its release has a receipt: only the finalizer is left. */
   isReleased?: true;
 }
@@ -113,6 +123,7 @@ export class ResourceReconciler<R extends Resource, Seen> implements Reconciler 
     const generation = object.metadata.generation ?? 0;
     const memory = this.#memoryOf(object);
     memory.tried = generation;
+    memory.urgent = undefined;
     const refused = (policyHeight: number) => this.refusals.standing(key, object.metadata, policyHeight);
     const seen = await this.kind.gather(object, refused);
     const plan = this.kind.plan(seen);
@@ -124,7 +135,9 @@ export class ResourceReconciler<R extends Resource, Seen> implements Reconciler 
     }
 
     const { policyHeight } = seen;
+    memory.urgent = this.kind.urgent?.(seen);
     const { outcome, receipt } = await this.hands.journal.during((page) => this.#act(key, object, plan, { policyHeight, isNew, page }));
+    memory.urgent = undefined;
     if (outcome.released) return { ...this.#forget(key, object), ...again };
     await this.#writeStatus(object, await this.kind.gather(object, refused, outcome.results.at(-1)?.height));
     if (!receipt) return { quiet: 'everything was as wanted', ...again };
@@ -172,12 +185,14 @@ export class ResourceReconciler<R extends Resource, Seen> implements Reconciler 
     const failed: ConditionInput = { type: 'Synced', status: 'False', reason: code, message };
     const present = this.#present(object);
     const stalls = FAULTS_OF_SPEC.includes(code) && !isReadyAt(generation, present);
+    const { conditions: urgent, ...fields } = memory.urgent ?? NOTHING_URGENT;
     await this.#writer.write(object, {
       ...present,
+      ...fields,
       // Whoever waits reads no condition of a generation that is not observed.
       ...(stalls ? { observedGeneration: generation } : {}),
       ...this.kind.failure?.(present as Partial<NonNullable<R['status']>>, message, object),
-      conditions: setConditions(present.conditions ?? [], [failed, ...(stalls ? stalled({ reason: code, message }) : [])], generation, new Date().toISOString()),
+      conditions: setConditions(present.conditions ?? [], [failed, ...(stalls ? stalled({ reason: code, message }) : []), ...urgent], generation, new Date().toISOString()),
     });
     await this.events.record(object, { type: 'Warning', reason: code, note: message, action: 'Reconcile' });
     const failure = `${generation}/${code}`;

@@ -5,7 +5,7 @@ import { isCut, LABELS } from '../../api/labels.js';
 import { cutText } from '../../receipts/write/buildStatement.js';
 import { othersOwn } from '../reconcile/carryOut.js';
 import { cureAfterRestore, registrationConditions } from '../reconcile/registration.js';
-import type { StatusPart } from '../reconcile/resourceReconciler.js';
+import type { StatusPart, Urgent } from '../reconcile/resourceReconciler.js';
 import { isReady, type Deployment, type Pod } from '../../kube/kubeObject.js';
 import { stays } from '../scheduler/decide.js';
 import { isNameTaken, NOT_ENFORCED, onLedgerOf, waitsFor } from './decide.js';
@@ -108,6 +108,12 @@ export function status(seen: SeenWorkload): StatusPart<Workload> {
     decisions: decisions.slice(0, MAX_DECISIONS),
     conditions: [object.metadata.deletionTimestamp === undefined ? accepted! : leaving(), ...readiness(seen, readyReplicas)],
   };
+}
+
+/** It does not stay Green and Ready while a pod is cut off. */
+export function urgent(seen: SeenWorkload): Urgent {
+  const cut = cutOff(seen);
+  return { ...(seen.preview ? { light: seen.preview.light } : {}), conditions: cut ? [{ type: 'Ready', status: 'False', reason: 'CutOff', message: cut }] : [] };
 }
 
 /** Where no pod is ready, or none of this generation, the failure is why. */

@@ -3,7 +3,7 @@ import type { Workload } from '../../api/index.js';
 import type { ResourceKind } from '../reconcile/resourceReconciler.js';
 import { plan } from './decide.js';
 import { gather, type SeenWorkload, type WorkloadSources } from './gather.js';
-import { failure, status } from './status.js';
+import { failure, status, urgent } from './status.js';
 
 export function workloadKind(sources: WorkloadSources): ResourceKind<Workload, SeenWorkload> {
   return {
@@ -12,6 +12,7 @@ export function workloadKind(sources: WorkloadSources): ResourceKind<Workload, S
     plan,
     status,
     failure,
+    urgent,
     applied(object, { applied, released }) {
       for (const child of applied) sources.applied.remember(object, child);
       if (released) sources.applied.forget(object);
