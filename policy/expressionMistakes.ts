@@ -1,9 +1,9 @@
 // Expressions that compile and do not say what they seem to: each would let through what its author meant to forbid. Refused where a policy is taken in.
 import type { ASTNode } from '@marcbachmann/cel-js';
-import { COMMITTED_LABELS, LABELS } from '../api/labels.js';
 import { impossibleValue, LOOPS, membersOf, nodesOf, type ExpressionFault } from './expressionRules.js';
 import { idleHas } from './expressionTypes.js';
 import { MEMBERS } from './expressionVariables.js';
+import { placeKey } from './pod/placeWords.js';
 
 /** The CEL library leaves these out of the maps that an expression makes. */
 const LOST_KEYS: readonly string[] = ['__proto__', 'constructor', 'prototype'];
@@ -28,8 +28,8 @@ function hiddenVariable(node: ASTNode): ExpressionFault | undefined {
   return { message: `calls the variable of a loop ${variable.args}, as one of the request; give it another name`, position: variable.start };
 }
 
-/** The facts have what a pod asks of these partly under other keys (pod/placeWords.ts). */
-const PLACE_KEYS: readonly unknown[] = [LABELS.region, LABELS.zone, COMMITTED_LABELS.region, COMMITTED_LABELS.zone];
+/** The facts have what a pod asks of it partly under another key. */
+const isOfPlace = (key: unknown): boolean => typeof key === 'string' && placeKey(key) !== key;
 
 function keyOfLabels(node: ASTNode): ASTNode[] {
   if (node.op !== '[]' && node.op !== 'in') return [];
@@ -40,7 +40,7 @@ function keyOfLabels(node: ASTNode): ASTNode[] {
 function placeInSelector(tree: ASTNode, nodes: readonly ASTNode[]): ExpressionFault | undefined {
   if (!membersOf(tree, 'pod').has('nodeSelector')) return undefined;
   const ofLabels = new Set(nodes.flatMap(keyOfLabels));
-  const key = nodes.find((node) => node.op === 'value' && PLACE_KEYS.includes(node.args) && !ofLabels.has(node));
+  const key = nodes.find((node) => node.op === 'value' && isOfPlace(node.args) && !ofLabels.has(node));
   return key && { message: `names "${String(key.args)}" and reads pod.nodeSelector, which does not have regions and zones as the pod wrote them; ask pod.pinnedRegions, node.region or node.zone`, position: key.start };
 }
 
