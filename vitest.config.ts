@@ -4,6 +4,7 @@ import { defineConfig } from 'vitest/config';
 // Module mocks stay behind where files share a process, so the few files that mock modules have one each.
 const mocking = ['cli/enc/*Command.test.ts', 'cli/enc/testAgainstCluster.test.ts', 'crypto/blsFallback.test.ts', 'crypto/sodium.test.ts', 'policy/ruleIndex.test.ts'];
 const everywhere = ['api', 'crypto', 'receipts', 'policy', 'chain', 'kube', 'operator', 'webhooks', 'services', 'cli', 'e2e', 'bench', 'scripts', 'model'];
+const setupFiles = ['scripts/testSetup.ts'];
 
 export default defineConfig({
   test: {
@@ -12,6 +13,7 @@ export default defineConfig({
       {
         test: {
           name: 'unit',
+          setupFiles,
           include: everywhere.map((folder) => `${folder}/**/*.test.ts`),
           exclude: ['**/*.integration.test.ts', 'e2e/cases/**', 'e2e/mainnet/**', 'node_modules/**', ...mocking],
           // One process for many files: loading every module anew for each file took longer than the tests.
@@ -21,10 +23,11 @@ export default defineConfig({
           provide: { fuzzSeconds: Number(process.env['FUZZ_SECONDS'] ?? 0) },
         },
       },
-      { test: { name: 'unit-mocked', include: mocking, testTimeout: 20_000 } },
+      { test: { name: 'unit-mocked', setupFiles, include: mocking, testTimeout: 20_000 } },
       {
         test: {
           name: 'integration',
+          setupFiles,
           include: everywhere.map((folder) => `${folder}/**/*.integration.test.ts`),
           testTimeout: 120_000,
           hookTimeout: 180_000,

@@ -53,7 +53,7 @@ class Handshake implements Noise {
   private readonly symmetric = new SymmetricState(PROTOCOL);
   private readonly initiator: boolean;
   private readonly s: X25519Secret;
-  private readonly e: X25519Secret;
+  private ephemeral: X25519Secret | undefined;
   private rs: Uint8Array | undefined;
   private re: Uint8Array | undefined;
   private step = 0;
@@ -63,12 +63,17 @@ class Handshake implements Noise {
   constructor({ initiator, staticKey, prologue, ephemeralKey }: NoiseOptions) {
     this.initiator = initiator;
     this.s = X25519Secret.fromHex(staticKey);
-    this.e = ephemeralKey === undefined ? X25519Secret.generate() : X25519Secret.fromHex(ephemeralKey);
+    if (ephemeralKey !== undefined) this.ephemeral = X25519Secret.fromHex(ephemeralKey);
     this.symmetric.mixHash(prologue);
   }
 
   get done(): NoiseResult | undefined {
     return this.result;
+  }
+
+  /** Made when it is first needed: a connection that says nothing costs no key. */
+  private get e(): X25519Secret {
+    return (this.ephemeral ??= X25519Secret.generate());
   }
 
   writeMessage(payload: Uint8Array): Uint8Array {

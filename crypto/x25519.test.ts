@@ -1,4 +1,6 @@
 // X25519 against RFC 7748, the portable implementation, and points of small order.
+import { spawnSync } from 'node:child_process';
+import path from 'node:path';
 import { x25519 as portable } from '@noble/curves/ed25519.js';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
@@ -32,6 +34,16 @@ it('makes keys that can be stored and read back', () => {
   const secret = X25519Secret.fromHex(pair.privateKey);
   expect({ privateKey: secret.toHex(), publicKey: toHex(secret.publicKey) }).toEqual(pair);
   expect(() => X25519Secret.fromHex('ab')).toThrow(expect.objectContaining({ code: 'BadLength' }));
+});
+
+it('makes a key though garbage is collected at the worst moment', () => {
+  // Node sets the members of a JWK while it holds the key's lock.
+  const program = `
+    const { generateX25519 } = await import(${JSON.stringify(path.resolve(import.meta.dirname, '../dist/crypto/x25519.js'))});
+    Object.defineProperty(Object.prototype, 'crv', { set: () => gc() });
+    generateX25519();`;
+  const { status, stderr } = spawnSync(process.execPath, ['--expose-gc', '--input-type=module', '-e', program], { encoding: 'utf8', timeout: 15_000 });
+  expect({ status, stderr }).toEqual({ status: 0, stderr: '' });
 });
 
 it.each(['00'.repeat(32), `01${'00'.repeat(31)}`, 'e0eb7a7c3b41b8ae1656e3faf19fc46ada098deb9c32b1fd866205165f49b800'])(

@@ -10,6 +10,7 @@ export interface X25519KeyPair {
 }
 
 const KEY_BYTES = 32;
+const BASE_POINT = Buffer.alloc(KEY_BYTES).fill(9, 0, 1);
 const PKCS8_PREFIX = Buffer.from('302e020100300506032b656e04220420', 'hex');
 
 // Importing a private key costs about 400 µs, ten times an agreement; a program has one static key.
@@ -21,8 +22,8 @@ export class X25519Secret {
   readonly publicKey: Uint8Array;
 
   private constructor(private readonly key: KeyObject) {
-    const { x } = createPublicKey(key).export({ format: 'jwk' });
-    this.publicKey = plainBytes(Buffer.from(x!, 'base64url'));
+    // As RFC 7748 section 6.1 defines it. Not by a JWK: Node 20 exports that under the key's lock, and a collection of garbage meanwhile can wait for that lock for ever.
+    this.publicKey = this.agree(BASE_POINT);
   }
 
   static generate(): X25519Secret {

@@ -26,8 +26,8 @@ export class PaperTpm {
     switch (command.readUInt32BE(6)) {
       case 0x131: {
         this.answered.push('CreatePrimary');
-        const { x, y } = this.#keys.publicKey.export({ format: 'jwk' });
-        const point = [x!, y!].map((part) => sized(Buffer.from(part, 'base64url')));
+        const spki = this.#keys.publicKey.export({ format: 'der', type: 'spki' });
+        const point = [spki.subarray(-64, -32), spki.subarray(-32)].map(sized);
         const made = Buffer.concat([hex('0023000b00050072000000100018000b00030010'), ...point]);
         return Buffer.concat([hex('80000001'), size(4, made.length + 2), sized(made)]);
       }

@@ -26,12 +26,12 @@ beforeEach(() => {
 const penaltyOf = ({ details }: TransactionResult) => chain.record<SlashRecord>(`slash/${(details as ProofRecord).slash}`)!;
 
 const { privateKey, publicKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
-const { x, y } = publicKey.export({ format: 'jwk' });
+const point = publicKey.export({ format: 'der', type: 'spki' }).subarray(-64);
 /** Of PCR 0 alone; `digest` as the TPM attests it. */
 function quote({ pcr = '11'.repeat(32), digest = sha256(Buffer.from(pcr, 'hex')), signed = true } = {}): TpmQuote {
   const attested = Buffer.concat([Buffer.from('ff54434780180000' + '0004deadbeef' + '00'.repeat(25) + '00000001' + '000b' + '03010000' + '0020', 'hex'), digest]);
   const signature = signWith('sha256', signed ? attested : Buffer.from('another'), { key: privateKey, dsaEncoding: 'ieee-p1363' });
-  return { attested: toHex(attested), signature: toHex(signature), key: [x!, y!].map((part) => Buffer.from(part, 'base64url').toString('hex')).join(''), pcrs: { 0: pcr } };
+  return { attested: toHex(attested), signature: toHex(signature), key: toHex(point), pcrs: { 0: pcr } };
 }
 
 describe('a quote', () => {
