@@ -1,5 +1,5 @@
 // Blocks that nobody waits for may be held back from a listener that asks for it, and sent together with a later one: at rest it wakes, and checks a certificate, once for several.
-import type { Statement } from '../receipts/types.js';
+import { predicateIn } from '../receipts/predicateIn.js';
 import { ROUTINE, UNHURRIED } from './patience.js';
 import type { FinalisedBlock } from './types.js';
 
@@ -25,6 +25,6 @@ export function holdIn(prefer = ''): Hold {
 
 /** Whether it is empty, or holds only what validators report of themselves. A receipt is parsed only where its text suggests so, and then it is: a label could make it look alike. */
 export function mayBeHeld({ statements }: Pick<FinalisedBlock, 'statements'>, { beats }: Pick<Hold, 'beats'> = { beats: false }): boolean {
-  const isOf = (text: string) => (type: string) => text.includes(`"operationType":"${type}"`) && (JSON.parse(text) as Statement).predicate.operationType === type;
+  const isOf = (text: string) => (type: string) => text.includes(`"operationType":"${type}"`) && predicateIn(text).operationType === type;
   return statements.every((text) => (beats ? ROUTINE : UNHURRIED).some(isOf(text)));
 }

@@ -2,6 +2,7 @@
 import type { ChainClient } from '../chain/client/types.js';
 import { stateKeys, type Genesis, type NodeRecord } from '../chain/types.js';
 import { protocolOf } from '../policy/types.js';
+import { predicateIn } from '../receipts/predicateIn.js';
 import type { ReceiptPredicate } from '../receipts/types.js';
 import { isDeepStrictEqual } from 'node:util';
 import { SCHEDULER_NAME } from '../api/labels.js';
@@ -19,7 +20,7 @@ import { Journal } from './journal/journal.js';
 import { JournalStore, type JournalPlace } from './journal/journalStore.js';
 import { LeftAside } from './leftAside.js';
 import { ChainClock } from './ledger/chainClock.js';
-import { ChainFeed, predicatesOf } from './ledger/chainFeed.js';
+import { ChainFeed } from './ledger/chainFeed.js';
 import { ChainWriter } from './ledger/chainWriter.js';
 import { groupOf } from './ledger/decisionBook.js';
 import type { NodeAccounts } from './ledger/nodeAccounts.js';
@@ -220,7 +221,7 @@ export class Operator {
     this.#feed.since(Math.max(1, height - WINDOW_BLOCKS), (block) => {
       this.#validators.block(block);
       this.#lostNodes.pace(block);
-      if (block.header.height <= height) for (const predicate of predicatesOf(block)) this.#addInstructed(this.#controllers.receipts.note(predicate));
+      if (block.header.height <= height) for (const predicate of block.statements.map(predicateIn)) this.#addInstructed(this.#controllers.receipts.note(predicate));
     });
     await this.#feed.start(async () => {
       const [nodes, beats] = await Promise.all([client.listState<NodeRecord>(stateKeys.node('')), client.listState<{ name: string; time: number }>(stateKeys.beat(''))]);

@@ -16,7 +16,7 @@ import { startControlPlane, type ControlPlane } from '../e2e/cluster/controlPlan
 import { kubectlFor, must, type Kubectl } from '../e2e/stack/kubectl.js';
 import { checkout } from '../e2e/stack/layout.js';
 import { writeServiceAccountKubeconfig } from '../e2e/stack/serviceAccountKubeconfig.js';
-import type { Statement } from '../receipts/types.js';
+import { predicateIn } from '../receipts/predicateIn.js';
 import { clusterSpec, sovereigntySpec } from './testing/samples.js';
 
 const MAIN = path.join(checkout, 'dist/webhooks/main.js');
@@ -72,7 +72,7 @@ const create = (object: object) => kubectl(['create', '-f', '-'], JSON.stringify
 const receiptOf = (name: string) =>
   until(`a receipt of pod ${name}`, async () => {
     const [bundle] = await client.receiptsFor({ kind: 'Pod', namespace: 'payments', name }, 1);
-    return bundle && (JSON.parse(Buffer.from(bundle.envelope.payload, 'base64').toString()) as Statement).predicate;
+    return bundle && predicateIn(Buffer.from(bundle.envelope.payload, 'base64').toString());
   });
 
 beforeAll(async () => {

@@ -1,7 +1,7 @@
 // The placements that certified blocks brought, so that a binding is checked without asking any validator for the decision.
 import { boundedCache } from '../api/boundedCache.js';
 import type { FinalisedBlock, SchedulingDecision, SignedTransaction } from '../chain/types.js';
-import type { Statement } from '../receipts/types.js';
+import { predicateIn } from '../receipts/predicateIn.js';
 
 export type CertifiedPlacement = Pick<SchedulingDecision, 'pod' | 'targetNode' | 'specHash'>;
 
@@ -19,7 +19,7 @@ export class PlacementBook {
     transactions.forEach((raw, index) => {
       const statement = statements[index]!;
       if (!statement.includes(PLACEMENT)) return;
-      const { operationType, code, object, details } = (JSON.parse(statement) as Statement).predicate;
+      const { operationType, code, object, details } = predicateIn(statement);
       const uid = object?.uid;
       if (uid === undefined) return;
       if (operationType !== 'placement.request') {

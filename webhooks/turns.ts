@@ -1,6 +1,6 @@
 // Who is decided about first when more come at once than two cores can answer: what was let in is bound before more is let in, or pods that wait to be bound pile up.
 import type { FinalisedBlock } from '../chain/types.js';
-import type { Statement } from '../receipts/types.js';
+import { predicateIn } from '../receipts/predicateIn.js';
 import type { AdmissionRequest } from './admission/review.js';
 import type { Answered } from './answer.js';
 
@@ -64,7 +64,7 @@ export class Turns {
     if (this.#unbound.size === 0) return;
     for (const statement of statements) {
       if (!statement.includes('"kind":"Binding"') && !statement.includes('"operationType":"placement.request"')) continue;
-      const { object, code } = (JSON.parse(statement) as Statement).predicate;
+      const { object, code } = predicateIn(statement);
       if (code !== 'Placed') this.#bound(object?.uid ?? '');
     }
     this.#next();

@@ -1,7 +1,7 @@
 // A batch of placements under one signature is decided as if each came alone, in its order: feasible, never over-committed, each with its own receipt, whatever becomes of its neighbours (ADR 17).
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { Statement } from '../../receipts/types.js';
+import { predicateIn } from '../../receipts/predicateIn.js';
 import { nodeCommit, nodeReport, specHashOf, uidOf } from '../ledger/testing/samplePayloads.js';
 import { ReadyChain } from '../ledger/testing/readyChain.js';
 import { keyOf } from '../ledger/testing/testGenesis.js';
@@ -55,7 +55,7 @@ describe('placements signed together', () => {
         // Refused ones did not concern their neighbours; each has the receipt of its own id.
         pods.forEach(({ wrong }, index) => {
           if (wrong !== 'not at all') expect(results[index]).toMatchObject({ outcome: 'refused', code: wrong === 'other spec' ? 'SpecChanged' : 'NotAdmitted' });
-          expect((JSON.parse(statements[index]!) as Statement).predicate).toMatchObject({ receiptId: built[index]!.id, index, operationType: 'placement.request' });
+          expect(predicateIn(statements[index]!)).toMatchObject({ receiptId: built[index]!.id, index, operationType: 'placement.request' });
         });
         for (const { value } of [...together.state.list('node/')].map(([, text]) => ({ value: JSON.parse(text) as NodeRecord }))) {
           expect(value.allocated.cpuMillis).toBeLessThanOrEqual(value.capacity.cpuMillis);

@@ -1,5 +1,6 @@
 // What a receipt says, of one that was verified already, as all that a ChainClient returns are.
 import { fromBase64, fromUtf8 } from '../../crypto/encoding.js';
-import type { ReceiptBundle, ReceiptPredicate, Statement } from '../../receipts/types.js';
+import { predicateIn } from '../../receipts/predicateIn.js';
+import type { ReceiptBundle, ReceiptPredicate } from '../../receipts/types.js';
 
-export const predicateOf = ({ envelope }: ReceiptBundle): ReceiptPredicate => (JSON.parse(fromUtf8(fromBase64(envelope.payload))) as Statement).predicate;
+export const predicateOf = ({ envelope }: ReceiptBundle): ReceiptPredicate => predicateIn(fromUtf8(fromBase64(envelope.payload)));

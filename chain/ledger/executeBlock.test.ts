@@ -3,7 +3,7 @@ import { headerHash } from '../../receipts/headerHash.js';
 import { historyKey, objectScope } from '../../receipts/history.js';
 import { leafHash, merkleRoot } from '../../receipts/merkle/treeHash.js';
 import { toHex, utf8 } from '../../crypto/encoding.js';
-import type { Statement } from '../../receipts/types.js';
+import { predicateIn } from '../../receipts/predicateIn.js';
 import { MAX_VALIDITY, stateKeys, type AccountRecord, type SupplyRecord } from '../types.js';
 import { checkSupply } from './accounts/supply.js';
 import { executeBlock, nextHeader, transactionsRoot } from './executeBlock.js';
@@ -38,7 +38,7 @@ describe('a block', () => {
     const first = report();
     const raws = [first, chain.sign('operator', 'policy.put', policyPut()), chain.sign('visitor', 'rule.remove', { name: 'x', uid: 'y' })];
     const { statements, results, logSize, logRoot } = chain.commit(raws);
-    const predicates = statements.map((payload) => (JSON.parse(payload) as Statement).predicate);
+    const predicates = statements.map(predicateIn);
     const ids = raws.map((raw) => transactionId(JSON.parse(raw).body));
     expect(predicates.map(({ receiptId, operationHash }) => [receiptId, operationHash])).toEqual(ids.map((id) => [id, id]));
     expect(results.map(({ transactionId: id, outcome, code }) => [id, outcome, code])).toEqual([
@@ -69,7 +69,7 @@ describe('a block', () => {
   it('remembers no object that only strangers named', () => {
     chain = new TestChain(testGenesis({ protocol: 2 }));
     const { statements } = chain.commit([chain.sign('visitor', 'rule.remove', { name: 'x', uid: 'y' }), chain.sign('operator', 'rule.remove', { name: 'z', uid: 'y' })]);
-    expect(statements.map((payload) => (JSON.parse(payload) as Statement).predicate.object?.name)).toEqual([undefined, 'z']);
+    expect(statements.map((payload) => predicateIn(payload).object?.name)).toEqual([undefined, 'z']);
     expect([...chain.state.list('history/object/TrafficRule/')].map(([key]) => key)).toEqual([historyKey(objectScope('TrafficRule', '', 'z'))]);
   });
 

@@ -1,6 +1,6 @@
 // While the chain stands still nobody can act, and nobody loses by it (ADR 33).
 import { beforeEach, describe, expect, it } from 'vitest';
-import type { Statement } from '../../receipts/types.js';
+import { predicateIn } from '../../receipts/predicateIn.js';
 import { ballotCommitment } from '../courtBallot.js';
 import type { SlashRecord, UnbondingRecord } from '../economyTypes.js';
 import { governanceKeys } from '../governanceTypes.js';
@@ -82,7 +82,7 @@ describe.each(Object.entries(WAITS))('%s', (_name, begin) => {
     const end = shown()!;
     chain.halt(HOUR);
     runUntil(end - HOUR);
-    const told = chain.halt(WEEKEND).statements.map((text) => (JSON.parse(text) as Statement).predicate).filter(({ operationType }) => operationType === 'deadline.postpone');
+    const told = chain.halt(WEEKEND).statements.map(predicateIn).filter(({ operationType }) => operationType === 'deadline.postpone');
     const later = end + HOUR + WEEKEND;
     expect(told).toMatchObject([{ code: 'Postponed', details: { from: end, to: later } }]);
     runUntil(later - 1);

@@ -1,6 +1,6 @@
 // Whatever a transaction says, its block can be made: a receipt that does not hold all of it says what was left out.
 import { describe, expect, it } from 'vitest';
-import type { Statement } from '../../receipts/types.js';
+import { predicateIn } from '../../receipts/predicateIn.js';
 import type { BlockContext } from './operation.js';
 import { receiptStatement } from './receiptOf.js';
 import { TestChain } from './testing/testChain.js';
@@ -16,7 +16,7 @@ describe('a receipt', () => {
     ['details that are too large', { details: { text: 'a'.repeat(70_000) } }, /at most 65535 fit/],
   ])('is there for %s', (_, more, reason) => {
     const { payload } = receiptStatement(facts, 0, { transactionId: facts.id, outcome: 'applied', code: 'Done', reason: 'done', ...more }, block);
-    const { predicate } = JSON.parse(payload) as Statement;
+    const predicate = predicateIn(payload);
     expect(predicate).toMatchObject({ receiptId: facts.id, outcome: 'applied', code: 'Done', reason: 'done', details: { leftOut: expect.stringMatching(reason) } });
   });
 

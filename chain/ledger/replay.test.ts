@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { SparseMerkleTree } from '../../crypto/sparseMerkleTree.js';
 import { headerHash } from '../../receipts/headerHash.js';
-import type { Statement } from '../../receipts/types.js';
+import { predicateIn } from '../../receipts/predicateIn.js';
 import { evaluate } from '../../policy/evaluate.js';
 import { stateKeys, type AdmissionRecord, type NodeRecord, type Payloads, type SchedulingDecision } from '../types.js';
 import { checkSupply } from './accounts/supply.js';
@@ -158,7 +158,7 @@ describe('a random history', () => {
     const codes = new Set<string>();
     for (const blocks of fc.sample(history, { numRuns: 60, seed: 7 })) {
       for (const { statements } of play(blocks).blocks)
-        for (const statement of statements) codes.add((JSON.parse(statement) as Statement).predicate.code);
+        for (const statement of statements) codes.add(predicateIn(statement).code);
     }
     const wanted = ['Placed', 'AlreadyPlaced', 'Waiting', 'RefusedByPolicy', 'VerdictMismatch', 'SpecChanged', 'Released', 'Completed', 'Failed'];
     const rare = ['RequiredByAgreement', 'BelowAllocated', 'InUse', 'NotPermitted', 'TerminationAsked', 'StaleGeneration', 'IllegalTransition'];

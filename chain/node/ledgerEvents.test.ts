@@ -2,7 +2,7 @@
 import { randomUUID } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import { MerkleFrontier } from '../../receipts/merkle/merkleFrontier.js';
-import type { Statement } from '../../receipts/types.js';
+import { predicateIn } from '../../receipts/predicateIn.js';
 import { verifyBody } from '../client/verifyBlock.js';
 import type { ProposalContent } from '../governanceTypes.js';
 import { signGenesis } from '../ledger/genesis.js';
@@ -42,7 +42,7 @@ describe('a receipt of what happened by itself', () => {
     await grow(chain, [sign(1, 'stake.bond', { account: network.operator.publicKey, name: 'operator', amount: 1 })], 7 * DAY);
 
     const block = chain.store.block(2)!;
-    const predicates = block.statements.map((text) => (JSON.parse(text) as Statement).predicate);
+    const predicates = block.statements.map(predicateIn);
     expect(predicates.map(({ operationType, code, index }) => [operationType, code, index])).toEqual([['stake.bond', 'Bonded', 0], ['proposal.close', 'Rejected', 1]]);
     const { receiptId } = predicates[1]!;
     expect(chain.store.place(receiptId)).toEqual({ height: 2, index: 1 });

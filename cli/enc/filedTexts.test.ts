@@ -6,7 +6,8 @@ import type { CaseRecord } from '../../chain/courtTypes.js';
 import { GovernedChain } from '../../chain/ledger/testing/governedChain.js';
 import { keyOf } from '../../chain/ledger/testing/testGenesis.js';
 import type { FinalisedBlock } from '../../chain/types.js';
-import type { ReceiptBundle, Statement } from '../../receipts/types.js';
+import { predicateIn } from '../../receipts/predicateIn.js';
+import type { ReceiptBundle } from '../../receipts/types.js';
 import { caseText } from './disputeCommands.js';
 import { appealsOf, filedTexts } from './filedTexts.js';
 
@@ -39,7 +40,7 @@ it('and the grounds of an appeal, but not those of one that was refused', async 
   const grounds = `${'it was late, '.repeat(300)}all the same`;
   ledger.run('bank', 'case.appeal', { caseId, grounds });
   const about = ({ kind, name }: { kind: string; name: string }) => (text: string) => {
-    const { object } = (JSON.parse(text) as Statement).predicate;
+    const { object } = predicateIn(text);
     return object?.kind === kind && object.name === name;
   };
   const bundle = (text: string) => ({ envelope: { payload: Buffer.from(text).toString('base64') } }) as ReceiptBundle;

@@ -3,7 +3,7 @@ import { type Command, InvalidArgumentError } from 'commander';
 import type { Genesis } from '../../chain/types.js';
 import type { ProvedHistory } from '../../chain/client/types.js';
 import { accountScope, namespaceScope, objectScope } from '../../receipts/history.js';
-import type { Statement } from '../../receipts/types.js';
+import { predicateIn } from '../../receipts/predicateIn.js';
 import { verifySavedHistory, type SavedHistory } from '../../receipts/verify/verifySavedHistory.js';
 import { CliError } from '../bpci/cliError.js';
 import { oneLine } from '../../api/oneLine.js';
@@ -82,7 +82,7 @@ async function askHistory({ client, genesis: { protocol } }: OpenChain, flags: F
 
 /** Heights tell nobody what time they cover. The proof does, for it shows the operations next to the blocks, and the block up to which there are no more. In ms. */
 export function periodOf({ parts, from, to }: SavedHistory): { after: number | null; before: number } {
-  const shown = parts.flatMap(({ statements }) => statements).map((text) => (JSON.parse(text) as Statement).predicate);
+  const shown = parts.flatMap(({ statements }) => statements).map(predicateIn);
   const [last, next] = [shown.findLast(({ blockHeight }) => blockHeight < from), shown.find(({ blockHeight }) => blockHeight > to)];
   return { after: last?.timestamp ?? null, before: next?.timestamp ?? parts.at(-1)!.header.timestamp + 1 };
 }

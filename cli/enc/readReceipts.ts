@@ -1,7 +1,8 @@
 // Receipts about an object or of the latest blocks, each verified before it is shown.
 import type { ChainClient } from '../../chain/client/types.js';
 import type { FinalisedBlock } from '../../chain/types.js';
-import type { ReceiptBundle, ReceiptPredicate, Statement, ValidatorSet } from '../../receipts/types.js';
+import { predicateIn } from '../../receipts/predicateIn.js';
+import type { ReceiptBundle, ReceiptPredicate, ValidatorSet } from '../../receipts/types.js';
 import { verifyReceipt, type VerifiedReceipt } from '../../receipts/verify/verifyReceipt.js';
 import { CliError } from '../bpci/cliError.js';
 import { remark } from '../runProgram.js';
@@ -39,7 +40,7 @@ export async function latestPredicates(client: ChainClient, limit: number, names
     const from = Math.max(last, to - AT_ONCE + 1);
     const blocks: FinalisedBlock[] = [];
     for await (const block of readBlocks(client, from, to)) blocks.push(block);
-    const predicates = blocks.flatMap(({ statements }) => statements.map((statement) => (JSON.parse(statement) as Statement).predicate));
+    const predicates = blocks.flatMap(({ statements }) => statements.map(predicateIn));
     found.push(...predicates.filter(({ object }) => namespace === undefined || object?.namespace === namespace).toReversed());
     to = from - 1;
   }

@@ -4,6 +4,7 @@ import type { FinalisedBlock } from '../../chain/types.js';
 import { ReadyChain } from '../../chain/ledger/testing/readyChain.js';
 import { validators } from '../../chain/ledger/testing/testGenesis.js';
 import { testCertificate } from '../../receipts/testing/testValidators.js';
+import { predicateIn } from '../../receipts/predicateIn.js';
 import type { ReceiptBundle, ReceiptPredicate, Statement } from '../../receipts/types.js';
 import { addReplayCommand } from './replayCommand.js';
 import { runEnc } from './testing/runEnc.js';
@@ -37,7 +38,7 @@ vi.mock('./readReceipts.js', () => ({
   },
 }));
 const replay = (...arguments_: string[]) => runEnc(addReplayCommand, ['replay', ...arguments_]);
-const idOf = (type: string) => blocks().flatMap((block) => block.statements.map((text) => (JSON.parse(text) as Statement).predicate)).find(({ operationType }) => operationType === type)!.receiptId;
+const idOf = (type: string) => blocks().flatMap((block) => block.statements.map(predicateIn)).find(({ operationType }) => operationType === type)!.receiptId;
 
 beforeAll(async () => {
   validator = await serveSnapshot();

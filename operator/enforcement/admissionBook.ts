@@ -3,7 +3,7 @@ import type { ChainClient } from '../../chain/client/types.js';
 import { stateKeys, type AdmissionRecord, type FinalisedBlock, type SignedTransaction } from '../../chain/types.js';
 import { heapBytesOf } from '../../kube/allowance.js';
 import type { AdmissionFacts } from '../../policy/types.js';
-import type { Statement } from '../../receipts/types.js';
+import { predicateIn } from '../../receipts/predicateIn.js';
 import { RecordCopy } from '../ledger/recordCopy.js';
 
 const VERDICT = '"type":"admission.verdict"';
@@ -28,7 +28,7 @@ export class AdmissionBook {
     transactions.forEach((raw, index) => {
       if (!raw.includes(VERDICT) && !raw.includes(TRANSITION)) return;
       const { body } = JSON.parse(raw) as SignedTransaction<'admission.verdict'> | SignedTransaction<'placement.transition'>;
-      const { code, outcome } = (JSON.parse(statements[index]!) as Statement).predicate;
+      const { code, outcome } = predicateIn(statements[index]!);
       if (body.type === 'admission.verdict' && code === 'Admitted' && !this.#facts.get(body.payload.facts.object.uid)?.pod) this.#facts.set(body.payload.facts.object.uid, atFirst(body.payload.facts));
       if (body.type === 'placement.transition' && body.payload.to === 'Released' && outcome === 'applied') this.#facts.set(body.payload.podUid, undefined);
     });

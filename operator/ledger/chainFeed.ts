@@ -2,12 +2,11 @@
 import type { ChainClient } from '../../chain/client/types.js';
 import type { FinalisedBlock } from '../../chain/types.js';
 import type { PolicySet } from '../../policy/types.js';
-import type { ReceiptPredicate, Statement } from '../../receipts/types.js';
+import { predicateIn } from '../../receipts/predicateIn.js';
+import type { ReceiptPredicate } from '../../receipts/types.js';
 import type { Logger } from '../runtime/logger.js';
 
 export type ReceiptListener = (predicate: ReceiptPredicate) => void;
-
-export const predicatesOf = ({ statements }: FinalisedBlock): ReceiptPredicate[] => statements.map((text) => (JSON.parse(text) as Statement).predicate);
 
 export class ChainFeed {
   readonly #receipts: ReceiptListener[] = [];
@@ -51,7 +50,7 @@ export class ChainFeed {
 
   #block(block: FinalisedBlock): void {
     for (const listener of this.#blocks) listener(block);
-    for (const predicate of predicatesOf(block)) for (const listener of this.#receipts) listener(predicate);
+    for (const predicate of block.statements.map(predicateIn)) for (const listener of this.#receipts) listener(predicate);
   }
 
   #policySet({ policyHeight }: PolicySet): void {

@@ -3,7 +3,8 @@ import type { WorkloadDecision } from '../../api/index.js';
 import { predicateOf } from '../../chain/client/predicateOf.js';
 import type { ChainClient } from '../../chain/client/types.js';
 import { stateKeys, type FinalisedBlock, type SchedulingDecision } from '../../chain/types.js';
-import type { ReceiptPredicate, Statement } from '../../receipts/types.js';
+import { predicateIn } from '../../receipts/predicateIn.js';
+import type { ReceiptPredicate } from '../../receipts/types.js';
 import { describeError } from '../../kube/describeError.js';
 import type { Logger } from '../runtime/logger.js';
 import type { Pod } from '../../kube/kubeObject.js';
@@ -49,7 +50,7 @@ export class DecisionBook {
 
   /** To be called with every block. */
   note({ statements }: Pick<FinalisedBlock, 'statements'>): void {
-    for (const text of statements) if (text.includes(PLACEMENT)) this.#noteReceipt((JSON.parse(text) as Statement).predicate);
+    for (const text of statements) if (text.includes(PLACEMENT)) this.#noteReceipt(predicateIn(text));
   }
 
   #noteReceipt({ operationType, code, object, details, blockHeight: height, receiptId }: ReceiptPredicate): void {

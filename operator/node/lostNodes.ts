@@ -1,6 +1,7 @@
 // Which nodes are lost, and which have fallen silent and are to be declared lost: told from the finalised blocks' beats.
 import { NODE_SILENT_MS, type FinalisedBlock, type NodeRecord, type SignedTransaction } from '../../chain/types.js';
-import type { ReceiptPredicate, Statement } from '../../receipts/types.js';
+import { predicateIn } from '../../receipts/predicateIn.js';
+import type { ReceiptPredicate } from '../../receipts/types.js';
 import { isLeftOut } from '../ledger/isLeftOut.js';
 
 /** Beyond the ledger's own limit, which counts up to the block before. */
@@ -24,7 +25,7 @@ const beatsIn = ({ transactions, statements }: FinalisedBlock): BeatBody[] =>
   transactions.flatMap((raw, index) => {
     if (!raw.includes('"type":"node.beat"')) return [];
     const { body } = JSON.parse(raw) as SignedTransaction;
-    return body.type === 'node.beat' && (JSON.parse(statements[index]!) as Statement).predicate.outcome === 'applied' ? [body as BeatBody] : [];
+    return body.type === 'node.beat' && predicateIn(statements[index]!).outcome === 'applied' ? [body as BeatBody] : [];
   });
 
 export class LostNodes {

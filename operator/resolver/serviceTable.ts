@@ -2,7 +2,7 @@
 import { boundedCache } from '../../api/boundedCache.js';
 import type { ChainClient } from '../../chain/client/types.js';
 import { stateKeys, type FinalisedBlock, type LoadBalancingDecision, type NodeRecord } from '../../chain/types.js';
-import type { Statement } from '../../receipts/types.js';
+import { predicateIn } from '../../receipts/predicateIn.js';
 import { isLeftOut } from '../ledger/isLeftOut.js';
 import { isOfCluster, type NodeAccounts } from '../ledger/nodeAccounts.js';
 import { describeError } from '../../kube/describeError.js';
@@ -42,7 +42,7 @@ export function changedBy({ statements }: FinalisedBlock, known: Iterable<string
   const changed = new Set<string>();
   for (const text of statements) {
     if (!text.includes('"balanced"') && !text.includes('"leftOut"')) continue;
-    const { predicate } = JSON.parse(text) as Statement;
+    const predicate = predicateIn(text);
     if (predicate.outcome !== 'applied' || !BALANCING.test(predicate.operationType)) continue;
     for (const serviceId of isLeftOut(predicate.details) ? known : ((predicate.details as { balanced?: string[] } | undefined)?.balanced ?? [])) changed.add(serviceId);
   }

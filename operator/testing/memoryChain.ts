@@ -13,6 +13,7 @@ import {
   type TransactionType,
 } from '../../chain/types.js';
 import type { PolicySet } from '../../policy/types.js';
+import { predicateIn } from '../../receipts/predicateIn.js';
 import type { BlockHeader, ReceiptBundle, Statement } from '../../receipts/types.js';
 
 /** What it needs of a ledger; the ledger's own test chain fits. */
@@ -131,7 +132,7 @@ export class MemoryChain implements ChainClient {
 
   /** Of the operations in all blocks, oldest first. */
   statements(): Statement['predicate'][] {
-    return this.ledger.blocks.flatMap(({ statements }) => statements.map((text) => (JSON.parse(text) as Statement).predicate));
+    return this.ledger.blocks.flatMap(({ statements }) => statements.map(predicateIn));
   }
   history(): Promise<never> {
     return Promise.reject(new Error('no proof of a history is kept'));
@@ -143,7 +144,7 @@ export class MemoryChain implements ChainClient {
     const found = this.ledger.blocks
       .flatMap(({ statements }) => statements)
       .filter((text) => {
-        const { object } = (JSON.parse(text) as Statement).predicate;
+        const { object } = predicateIn(text);
         return object?.kind === kind && object.name === name && (object.namespace ?? '') === (namespace ?? '');
       });
     const bundle = (text: string) => ({ envelope: { payload: Buffer.from(text).toString('base64') } }) as ReceiptBundle;

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { scopesOf } from '../../../receipts/history.js';
-import type { Statement } from '../../../receipts/types.js';
+import { predicateIn } from '../../../receipts/predicateIn.js';
 import { signServiceEndpoint } from '../../client/serviceEndpoint.js';
 import { ENDPOINT_SILENT_MS, type EndpointRecord, type LoadBalancingDecision, type ServiceEndpoint } from '../../endpointTypes.js';
 import { governanceKeys } from '../../governanceTypes.js';
@@ -165,7 +165,7 @@ describe.each([[1, 'eu-1', [url(1)]], [2, 'us-1', []]])('by version %i', (protoc
   it(`${left.length} endpoints of a node that has left get calls`, () => {
     const { details } = chain.run('node-operator', 'node.remove', { name: 'eu-1' });
     expect([Object.keys(decision()!.routingWeights), details]).toEqual([left, left.length === 0 ? { balanced: [SERVICE] } : undefined]);
-    expect(scopesOf((JSON.parse(chain.blocks.at(-1)!.statements.at(-1)!) as Statement).predicate).includes('object/Service/payments/api')).toBe(left.length === 0);
+    expect(scopesOf(predicateIn(chain.blocks.at(-1)!.statements.at(-1)!)).includes('object/Service/payments/api')).toBe(left.length === 0);
   });
 });
 

@@ -1,7 +1,7 @@
 // The receipt of a placement tells what the pod was let past on its node, and a compliance report follows it.
 import { expect, it } from 'vitest';
 import { complianceFindings } from '../../../receipts/report/findings.js';
-import type { Statement } from '../../../receipts/types.js';
+import { predicateIn } from '../../../receipts/predicateIn.js';
 import { ReadyChain } from '../testing/readyChain.js';
 import { CLUSTER, exceptionApproval, exceptionPut, nodeReport, podFacts, policyPut } from '../testing/samplePayloads.js';
 import { START, testGenesis } from '../testing/testGenesis.js';
@@ -10,7 +10,7 @@ const SOVEREIGNTY = policyPut().name;
 const GLASS = exceptionPut('fire', { targets: [], breakGlass: { cluster: CLUSTER }, scope: { namespaces: ['payments'] }, expiresAt: new Date(START + 3_600_000).toISOString() });
 const begin = (protocol = 2) => new ReadyChain({ breakGlass: { ...exceptionApproval, maxMinutes: 120 } }, testGenesis({ protocol }));
 function findingsOf(chain: ReadyChain) {
-  const predicates = chain.blocks.flatMap(({ statements }) => statements.map((text) => (JSON.parse(text) as Statement).predicate));
+  const predicates = chain.blocks.flatMap(({ statements }) => statements.map(predicateIn));
   const terms = { name: 'payments', hash: '', state: 'InForce', requiredPolicies: [SOVEREIGNTY], regulations: [] };
   return Object.fromEntries(complianceFindings(predicates, terms).map((finding) => [finding.id, finding]));
 }

@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest';
-import type { Statement } from '../../../receipts/types.js';
+import { predicateIn } from '../../../receipts/predicateIn.js';
 import { stateKeys, type NodeRecord, type SchedulingDecision, type SupplyRecord, type WaitingRecord, type WorkloadRecord } from '../../types.js';
 import { ReadyChain } from '../testing/readyChain.js';
 import { nodeCommit, nodeReport, podFacts, policyPut, specHashOf, uidOf, workloadPut } from '../testing/samplePayloads.js';
@@ -275,7 +275,7 @@ describe('placement.transition', () => {
     chain.admit('pod-1');
     chain.place('pod-1');
     const { statements } = chain.commit([chain.sign('operator', 'placement.transition', { podUid: uidOf('pod-1'), to: 'Completed', reason: '', ...(usage ? { usage } : {}) })]);
-    expect((JSON.parse(statements[0]!) as Statement).predicate.resourceUsage).toEqual(usage ?? null);
+    expect(predicateIn(statements[0]!).resourceUsage).toEqual(usage ?? null);
   });
 
   it('takes the workload along', () => {

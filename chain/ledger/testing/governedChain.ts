@@ -1,6 +1,7 @@
 // A test chain with an economy, whose validators vote and whose arbitrators sit: through days in a few blocks, conserving the supply in each.
 import { ed25519FromSeed } from '../../../crypto/ed25519.js';
 import { sha256Hex } from '../../../crypto/hash.js';
+import { predicateIn } from '../../../receipts/predicateIn.js';
 import type { Statement } from '../../../receipts/types.js';
 import { ballotCommitment } from '../../courtBallot.js';
 import type { Ballot, CaseRecord } from '../../courtTypes.js';
@@ -48,7 +49,7 @@ export class GovernedChain extends ReadyChain {
   /** An empty block, so much later; the receipts of what happened in it by itself. */
   pass(ms: number): Statement['predicate'][] {
     const { statements } = this.commit([], this.header.timestamp + ms);
-    return statements.map((text) => (JSON.parse(text) as Statement).predicate);
+    return statements.map(predicateIn);
   }
 
   propose(content: ProposalContent, actor = 'bank'): TransactionResult {

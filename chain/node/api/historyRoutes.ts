@@ -3,7 +3,7 @@ import { fromUtf8, toHex } from '../../../crypto/encoding.js';
 import { EMPTY_HISTORY, historyKey } from '../../../receipts/history.js';
 import { leafHash } from '../../../receipts/merkle/treeHash.js';
 import { MAX_HISTORY_LATER, MAX_HISTORY_STATEMENTS, type HistoryAnswer } from '../../../receipts/verify/verifyHistory.js';
-import type { Statement } from '../../../receipts/types.js';
+import { predicateIn } from '../../../receipts/predicateIn.js';
 import type { HistoryEntry } from '../storage/blockStore.js';
 import { ApiError } from './apiError.js';
 import type { ApiContext } from './context.js';
@@ -20,7 +20,7 @@ interface Shown {
   entry: HistoryEntry;
   statement: string;
 }
-const heightOf = (statement: string): number => (JSON.parse(statement) as Statement).predicate.blockHeight;
+const heightOf = (statement: string): number => predicateIn(statement).blockHeight;
 
 /** At most so many and one more, for the caller to see that there are more. */
 function* taken<T>(items: Iterable<T>, most: number): Generator<undefined, T[]> {

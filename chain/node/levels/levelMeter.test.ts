@@ -7,7 +7,7 @@ import type { CaseRecord, LevelRecord } from '../../courtTypes.js';
 import { commitmentMessage } from '../../ledger/nodes/commitment.js';
 import { nodeCommit, nodeSecret } from '../../ledger/testing/samplePayloads.js';
 import type { SignedTransaction, TransactionResult } from '../../types.js';
-import type { Statement } from '../../../receipts/types.js';
+import { predicateIn } from '../../../receipts/predicateIn.js';
 import { receiptBundle } from '../api/receiptRoutes.js';
 import { ChainState } from '../chainState.js';
 import { Cosigner, type Cosignature } from '../cosigner.js';
@@ -215,7 +215,7 @@ it.each<[what: string, slow: Slow, ms: number | undefined]>([
 const good = (by: number) => {
   const { header, store } = chain;
   const leaf = header.logSize - 1 - (Number.parseInt(header.previousHash.slice(0, 12), 16) % Math.min(64, header.logSize));
-  const { receiptId } = (JSON.parse(store.logTables.statements(leaf, leaf + 1)[0]!) as Statement).predicate;
+  const { receiptId } = predicateIn(store.logTables.statements(leaf, leaf + 1)[0]!);
   return JSON.parse(JSON.stringify(receiptBundle({ store, keys: { ed25519: keys[by]! }, sets: () => chain.sets }, receiptId))) as unknown;
 };
 

@@ -3,7 +3,8 @@ import { isDeepStrictEqual } from 'node:util';
 import { LRUCache } from 'lru-cache';
 import type { Ed25519KeyPair } from '../../../crypto/ed25519.js';
 import { faulty } from '../../../receipts/quorum.js';
-import type { ReceiptBundle, Statement } from '../../../receipts/types.js';
+import { predicateIn } from '../../../receipts/predicateIn.js';
+import type { ReceiptBundle } from '../../../receipts/types.js';
 import { STATED_LEVELS, type StatedLevel } from '../../courtTypes.js';
 import { LIMITS } from '../../ledger/court/levelStatements.js';
 import { agreedParameters } from '../../ledger/parameters/parameters.js';
@@ -133,7 +134,7 @@ export class LevelMeter {
     const [text] = store.logTables.statements(leaf, leaf + 1);
     // Dropped, or from before the snapshot that this node began with.
     if (text === undefined) return undefined;
-    const { receiptId } = (JSON.parse(text) as Statement).predicate;
+    const { receiptId } = predicateIn(text);
     const own = receiptBundle({ store, keys: { ed25519: this.account }, sets: () => this.chain.sets }, receiptId);
     const shown = own && JSON.stringify(own);
     // It brings every change of the validator set, and may be too long for a link: nobody could answer.

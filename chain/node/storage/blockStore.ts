@@ -7,6 +7,7 @@ import { fromHex, utf8 } from '../../../crypto/encoding.js';
 import { LogError, ReceiptLog } from '../../../receipts/log/receiptLog.js';
 import { EMPTY_HISTORY, historySteps, type HistoryRecord, type HistoryStep } from '../../../receipts/history.js';
 import { leafHashOfText } from '../../../receipts/merkle/treeHash.js';
+import { predicateIn } from '../../../receipts/predicateIn.js';
 import type { BlockHeader, Certificate, Statement } from '../../../receipts/types.js';
 import type { FinalisedBlock, TransactionResult } from '../../types.js';
 import { NodeError, reasonOf } from '../nodeError.js';
@@ -294,7 +295,7 @@ export class BlockStore {
     return Array.from(this.#history.getRange(range), ({ value }) => historyEntry(value));
   }
   #historyOf(statements: readonly string[], height: number): HistoryStep[] {
-    const receipts = statements.map((text) => ({ predicate: (JSON.parse(text) as Statement).predicate, leafHash: leafHashOfText(text) }));
+    const receipts = statements.map((text) => ({ predicate: predicateIn(text), leafHash: leafHashOfText(text) }));
     return historySteps(receipts, (scope) => this.historyBefore(scope, height)[0]?.after ?? EMPTY_HISTORY);
   }
 
@@ -303,7 +304,7 @@ export class BlockStore {
     const { header, certificate, transactions, statements } = block;
     // Execution knows those of the transactions; what happened by itself comes after them.
     const executed = known?.results.map(({ transactionId, object }) => ({ receiptId: transactionId, object })) ?? [];
-    const facts = [...executed, ...statements.slice(executed.length).map((statement) => (JSON.parse(statement) as Statement).predicate)];
+    const facts = [...executed, ...statements.slice(executed.length).map(predicateIn)];
     const history = known?.history ?? this.#historyOf(statements, header.height);
     const first = this.log.head.logSize;
     await this.#write(() => {
