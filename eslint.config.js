@@ -19,7 +19,11 @@ export default tseslint.config(
       'max-lines': ['error', { max: 450, skipBlankLines: false }],
       'no-restricted-properties': ['error', { object: 'process', property: 'env', message: 'Read the environment in a config.ts and pass it down.' }],
       '@typescript-eslint/no-restricted-imports': ['error', { name: 'node:http', allowTypeImports: true, message: 'Take it from api/http.ts, which says why.' }],
-      'no-restricted-syntax': ['error', { selector: "CallExpression[callee.property.name=/^export(Key)?$/] Literal[value='jwk'], Identifier[name='asymmetricKeyDetails']", message: 'Node 20 can deadlock there on a key that it generated; see crypto/x25519.ts.' }],
+      'no-restricted-syntax': [
+        'error',
+        { selector: "CallExpression[callee.property.name=/^export(Key)?$/] Literal[value='jwk'], Identifier[name='asymmetricKeyDetails']", message: 'Node 20 can deadlock there on a key that it generated; see crypto/x25519.ts.' },
+        { selector: "MemberExpression[object.name='URL'][property.name='canParse']", message: 'Take api/parseUrl.ts, which says why.' },
+      ],
       eqeqeq: 'error',
     },
   },

@@ -19,6 +19,11 @@ it.each([
   ['https://169.254.169.254/latest/meta-data', /own machine/],
 ])('%s', (to, fault) => (fault === undefined ? expect(recipientFault(to)).toBeUndefined() : expect(recipientFault(to)).toMatch(fault)));
 
+it('says the same of a name with an umlaut, however often it is asked', () => {
+  const to = JSON.parse('"https://behörde.example/notices"') as string;
+  expect(new Set(Array.from({ length: 100_000 }, () => recipientFault(to)))).toEqual(new Set([undefined]));
+});
+
 it.each(['127.0.0.1', '0.0.0.0', '169.254.169.254', '100.100.100.200', '::1', '::', 'fe80::1', 'fd00:ec2::254', 'fd20:ce::254', 'fd00:c1::a9fe:a9fe', '::ffff:169.254.169.254', '::ffff:a9fe:a9fe', '64:ff9b::a9fe:a9fe', '255.255.255.255', 'nonsense'])(
   '%s is forbidden',
   (address) => expect(isForbiddenAddress(address)).toBe(true),

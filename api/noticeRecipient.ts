@@ -1,5 +1,6 @@
 // Where the notice of an obligation `notify` can go: a URL that takes a POST, and no address that only this cluster's own machines can ask.
 import { BlockList, isIP } from 'node:net';
+import { parseUrl } from './parseUrl.js';
 
 /** Of the asker itself, of its link and node (cloud metadata), and of nobody in particular. */
 const FORBIDDEN = new BlockList();
@@ -33,8 +34,9 @@ const CURE = 'name a URL that takes a POST, as https://privacy.example/notices, 
 
 /** Why no notice can be sent there, and the cure. */
 export function recipientFault(to = ''): string | undefined {
-  if (!URL.canParse(to)) return `is no URL; ${CURE}`;
-  const { protocol, hostname, username, password } = new URL(to);
+  const url = parseUrl(to);
+  if (!url) return `is no URL; ${CURE}`;
+  const { protocol, hostname, username, password } = url;
   const address = hostname.replace(/^\[(.*)\]$/, '$1');
   if (username !== '' || password !== '') return 'has a user or password in it, which everybody could read; leave them out';
   if (hostname === 'localhost' || (isIP(address) > 0 && isForbiddenAddress(address))) return `names an address of the sender's own machine or network link; ${CURE}`;

@@ -1,5 +1,6 @@
 // Runs a command-line program to its end: help and errors in its own name, one line and an exit code for whatever goes wrong.
 import { type Command, CommanderError } from 'commander';
+import { safeExit } from '../api/safeExit.js';
 import { visible } from './bpci/table.js';
 
 export interface Ending {
@@ -46,6 +47,6 @@ function surviveClosedPipes(name: string): void {
   process.stdout.on('error', (error: NodeJS.ErrnoException) => {
     if (error.code === 'EPIPE') return;
     process.stderr.write(`${name}: standard output cannot be written: ${error.message}\n`);
-    process.exit(1);
+    void safeExit(1);
   });
 }

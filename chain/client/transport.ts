@@ -1,6 +1,7 @@
 // HTTP to one validator: connections kept alive, answers bounded in size and time, errors with a code.
 import type { Agent, IncomingMessage } from 'node:http';
 import https from 'node:https';
+import { parseUrl } from '../../api/parseUrl.js';
 import { http, refuseUpgrade } from '../../api/http.js';
 import { parseAnswer, parseMessage } from '../../api/parseAnswer.js';
 import { readBody } from '../../api/readBody.js';
@@ -79,8 +80,9 @@ export class Transport {
 
   /** Throws TransportError 'BadEndpoint'. */
   constructor(readonly endpoint: string) {
-    if (!URL.canParse(endpoint)) throw new TransportError('BadEndpoint', `endpoint "${endpoint}" is no URL; write it as http://127.0.0.1:21001`);
-    this.#base = new URL(endpoint);
+    const base = parseUrl(endpoint);
+    if (!base) throw new TransportError('BadEndpoint', `endpoint "${endpoint}" is no URL; write it as http://127.0.0.1:21001`);
+    this.#base = base;
     // It would be in every error that names the endpoint, also in answers to strangers.
     if (this.#base.username + this.#base.password !== '') throw new TransportError('BadEndpoint', `the endpoint at ${this.#base.host} has a user or password in its URL; leave them out`);
     if (!/^https?:$/.test(this.#base.protocol)) throw new TransportError('BadEndpoint', `endpoint "${endpoint}" is neither http nor https`);

@@ -1,4 +1,5 @@
 // The process of one validator or relay: starts it, stops it on signals or when its parent is gone, and turns every end into an exit code.
+import { safeExit } from '../../api/safeExit.js';
 import type { NodeConfig } from './config.js';
 import { homeFiles } from './config.js';
 import { createLogger, type Logger } from './logger.js';
@@ -34,7 +35,7 @@ async function run(logger: Logger, make: (fatal: (error: NodeError) => void, res
   let failure: NodeError | undefined;
   /** Set from the moment on at which it is to end. */
   let force: NodeJS.Timeout | undefined;
-  const hurry = () => (force ??= setTimeout(() => process.exit(failure?.exitCode ?? 1), STOP_WITHIN_MS));
+  const hurry = () => (force ??= setTimeout(() => void safeExit(failure?.exitCode ?? 1), STOP_WITHIN_MS));
   const fail = (error: unknown) => {
     failure = error instanceof NodeError ? error : unexpected(error);
     hurry();

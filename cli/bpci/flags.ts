@@ -1,5 +1,6 @@
 // How the values of bpci's flags are read: each reader returns the value or says in one line what is allowed.
 import { InvalidArgumentError, Option } from 'commander';
+import { isHttpUrl } from '../../api/parseUrl.js';
 import { faulty, quorum } from '../../receipts/quorum.js';
 import { CliError } from './cliError.js';
 
@@ -70,8 +71,7 @@ export function consensus(text: string): 'ibft' {
 export function endpoint(text: string): string {
   // Not as the other errors, which quote the text.
   if (text.includes('@')) throw new CliError('the URL of an endpoint has a user or password in it; leave them out');
-  const url = URL.canParse(text) ? new URL(text) : undefined;
-  if (url?.protocol !== 'http:' && url?.protocol !== 'https:') throw new InvalidArgumentError('expected a URL such as http://127.0.0.1:21001.');
+  if (!isHttpUrl(text)) throw new InvalidArgumentError('expected a URL such as http://127.0.0.1:21001.');
   return text.replace(/\/+$/, '');
 }
 

@@ -2,6 +2,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
+import { isHttpUrl } from '../../api/parseUrl.js';
 import { hostAndPort, isWildcard } from '../../api/listen.js';
 import type { Genesis } from '../../chain/types.js';
 import type { SetStep } from '../../receipts/types.js';
@@ -85,7 +86,7 @@ function localEndpoints(mainnet: string): string[] {
 
 function endpointList(flag: string, text: string): string[] {
   return text.split(',').map((part) => part.trim()).filter(Boolean).map((part) => {
-    if (!URL.canParse(part) || !/^https?:$/.test(new URL(part).protocol)) throw new CliError(`${flag} ${part}: expected URLs such as ${LOCAL_API}, separated by commas`);
+    if (!isHttpUrl(part)) throw new CliError(`${flag} ${part}: expected URLs such as ${LOCAL_API}, separated by commas`);
     return part.replace(/\/+$/, '');
   });
 }

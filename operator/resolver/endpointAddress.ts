@@ -1,4 +1,5 @@
 // Where a service's endpoint is reached. What any account has stated of one is on the ledger: what is no address leads nowhere.
+import { parseUrl } from '../../api/parseUrl.js';
 
 export interface EndpointAddress {
   protocol: 'http:' | 'https:' | 'tcp:';
@@ -11,8 +12,9 @@ const PORTS: Readonly<Record<string, number>> = { 'http:': 80, 'https:': 443 };
 
 /** Undefined where nobody can call. */
 export function endpointAddress(endpointUrl: string): EndpointAddress | undefined {
-  if (!URL.canParse(endpointUrl)) return undefined;
-  const { protocol, hostname, port } = new URL(endpointUrl);
+  const url = parseUrl(endpointUrl);
+  if (!url) return undefined;
+  const { protocol, hostname, port } = url;
   const number = port === '' ? (PORTS[protocol] ?? 0) : Number(port);
   return number === 0 ? undefined : { protocol: protocol as EndpointAddress['protocol'], host: hostname.replace(/^\[|\]$/g, ''), port: number };
 }

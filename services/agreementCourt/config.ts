@@ -1,5 +1,6 @@
 // The flags of agreement-court start (the plan: component 2); what is wrong is said in one line that names flag, value and cure.
 import { type Command, InvalidArgumentError } from 'commander';
+import { isHttpUrl } from '../../api/parseUrl.js';
 import { readGenesisFile } from '../../chain/client/genesisFile.js';
 import type { Genesis } from '../../chain/types.js';
 
@@ -19,7 +20,7 @@ const JURISDICTIONS: Readonly<Record<string, string>> = { delaware: 'US-DE' };
 
 function endpoints(text: string): string[] {
   const list = text.split(',').map((part) => part.trim().replace(/\/+$/, '')).filter(Boolean);
-  const wrong = list.find((url) => !URL.canParse(url) || !/^https?:$/.test(new URL(url).protocol));
+  const wrong = list.find((url) => !isHttpUrl(url));
   if (wrong !== undefined || list.length === 0) throw new InvalidArgumentError(`Expected URLs such as http://127.0.0.1:21001, separated by commas.`);
   return list;
 }

@@ -1,6 +1,7 @@
 // The traffic light's configuration, from its command line (the plan: traffic-light start); what is wrong is said in one line and ends the program with code 2.
 import { existsSync } from 'node:fs';
 import { Command, InvalidArgumentError } from 'commander';
+import { isHttpUrl } from '../../api/parseUrl.js';
 import { VERSION } from '../../api/version.js';
 import { readGenesisFile } from '../../chain/client/genesisFile.js';
 import type { Genesis } from '../../chain/types.js';
@@ -33,7 +34,7 @@ function whole(min: number, max: number, what: string) {
 }
 
 function url(text: string): string {
-  if (!URL.canParse(text) || !/^https?:$/.test(new URL(text).protocol)) throw new InvalidArgumentError(`"${text}" is no http URL`);
+  if (!isHttpUrl(text)) throw new InvalidArgumentError(`"${text}" is no http URL`);
   return text.replace(/\/+$/, '');
 }
 const urls = (text: string) => text.split(',').map((part) => url(part.trim()));

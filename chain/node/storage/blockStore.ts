@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { open, type Database, type Key, type RootDatabase } from 'lmdb';
+import { holdingExit } from '../../../api/safeExit.js';
 import { fromHex, utf8 } from '../../../crypto/encoding.js';
 import { LogError, ReceiptLog } from '../../../receipts/log/receiptLog.js';
 import { EMPTY_HISTORY, historySteps, type HistoryRecord, type HistoryStep } from '../../../receipts/history.js';
@@ -343,7 +344,7 @@ export class BlockStore {
   async #write(puts: () => void): Promise<void> {
     try {
       // Only a child transaction is rolled back when its callback throws.
-      await this.#root.childTransaction(puts);
+      await holdingExit(this.#root.childTransaction(puts));
       await this.#root.flushed;
     } catch (cause) {
       throw new NodeError('StorageFailed', `writing the block store failed: ${await reasonOfCommit(cause)}`, { cause });
