@@ -38,11 +38,12 @@ export function usageIn({ pods = [] }: StatsSummary): Map<string, ResourceUsage>
   for (const pod of pods) {
     const uid = pod.podRef?.uid;
     if (!uid) continue;
-    const nanoseconds = ofPod(pod, ({ cpu }) => cpu?.usageCoreNanoSeconds);
+    // In microseconds: nanoseconds are no safe integer after 104 days of one core.
+    const micros = ofPod(pod, ({ cpu }) => cpu?.usageCoreNanoSeconds && cpu.usageCoreNanoSeconds / 1_000);
     const memory = ofPod(pod, ({ memory: used }) => used?.workingSetBytes);
     const network = networkBytes(pod);
     const usage: ResourceUsage = {
-      ...(nanoseconds === undefined ? {} : { cpuTimeUsed: Math.floor(nanoseconds / 1_000_000) }),
+      ...(micros === undefined ? {} : { cpuTimeUsed: Math.floor(micros / 1_000) }),
       ...(memory === undefined ? {} : { memoryPeak: memory }),
       ...(network === undefined ? {} : { networkBytes: network }),
     };

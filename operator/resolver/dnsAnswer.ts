@@ -53,7 +53,8 @@ const drawn = (places: readonly Place[], random: () => number): Place[] =>
 
 function placesOf(serviceId: string, resolve: (serviceId: string) => Resolved | undefined): Place[] | undefined {
   const address = addressIn(serviceId);
-  return resolve(serviceId)?.targets.flatMap((target) => placeOf(target) ?? []) ?? (address && [address]);
+  // First: whoever has a namespace named ip could take the calls for any address.
+  return address ? [address] : resolve(serviceId)?.targets.flatMap((target) => placeOf(target) ?? []);
 }
 
 /** For one question; a packet with none or several is refused. `resolve` undefined: nothing is known yet, and the client asks another server. */

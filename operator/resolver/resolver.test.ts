@@ -57,6 +57,9 @@ describe('DNS', () => {
     expect(answer(question('AAAA', 'fd00--1.ip.svc.enc.local')).answers).toMatchObject([{ type: 'AAAA', data: 'fd00::1' }]);
     expect(rcode(answer(question('A', 'nonsense.ip.svc.enc.local')))).toBe(3);
   });
+  it('lets no Service of a namespace ip take such a name', () => {
+    expect(answer(question('AAAA', 'fd00--1.ip.svc.enc.local'), { ...decided({ 'http://[fd00::666]:80': 1_000 }), serviceId: 'ip/fd00--1' }).answers).toMatchObject([{ data: 'fd00::1' }]);
+  });
   it('says that it cannot tell before it knows anything, so that another server is asked', () => {
     expect(rcode(dnsAnswer(question('A', 'api.payments.svc.enc.local'), undefined))).toBe(2);
   });
