@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { ChainError } from '../../chain/client/chainError.js';
 import { economyGenesis } from '../../chain/ledger/testing/economyWorld.js';
 import { ReadyChain } from '../../chain/ledger/testing/readyChain.js';
 import { nodeSecret } from '../../chain/ledger/testing/samplePayloads.js';
@@ -23,6 +24,7 @@ let client: MemoryChain;
 let wanted: WantedEndpoint[];
 let pausing: WantedEndpoint[];
 let silent: Set<string>;
+let unending: Set<string>;
 let agents: EndpointBeats[];
 
 function start(offered?: EndpointSources['sign']): EndpointBeats {
@@ -35,7 +37,7 @@ function start(offered?: EndpointSources['sign']): EndpointBeats {
     onLedger: () => endpointsOnLedger(client, ({ name }) => keys.has(name)),
     isCommitted: (node) => ledger.state.get(stateKeys.node(node)) !== undefined,
     sign: (one) => offered?.(one) ?? ownSigner(client.chainId, keys)(one),
-    measure: (one) => Promise.resolve(silent.has(one) ? undefined : 1_000),
+    measure: (one) => (unending.has(one) ? new Promise(() => undefined) : Promise.resolve(silent.has(one) ? undefined : 1_000)),
   });
   agents.push(agent);
   agent.start();
@@ -46,7 +48,7 @@ const served = () => Object.keys(ledger.record<LoadBalancingDecision>(stateKeys.
 beforeEach(() => {
   ledger = new ReadyChain();
   client = new MemoryChain(ledger, 'node-operator');
-  [wanted, pausing, silent, agents] = [[endpoint(1), endpoint(2)], [], new Set(), []];
+  [wanted, pausing, silent, unending, agents] = [[endpoint(1), endpoint(2)], [], new Set(), new Set(), []];
 });
 afterEach(() => agents.forEach((agent) => agent.stop()));
 
@@ -133,6 +135,33 @@ describe('who serves a service', () => {
     ledger.run('operator', 'endpoint.remove', { serviceId: SERVICE, endpointUrl: url(1) });
     await soon(() => expect(served()).toEqual([url(2)]));
     await soon(() => expect(served()).toEqual([url(1), url(2)]));
+  });
+
+  it('is read again when the validators refuse a beat, as one of more endpoints than the ledger has kept', async () => {
+    start();
+    await soon(() => expect(served()).toHaveLength(2));
+    const submit = client.submit.bind(client);
+    vi.spyOn(client, 'submit').mockImplementation((type, payload, options) => {
+      const isTooLong = type === 'endpoint.beat' && JSON.stringify(payload).includes(url(1));
+      return isTooLong ? Promise.reject(new ChainError('Refused', 'payload.endpoints is too long')) : submit(type, payload, options);
+    });
+    ledger.run('operator', 'endpoint.remove', { serviceId: SERVICE, endpointUrl: url(1) });
+    wanted = [endpoint(3)];
+    await soon(() => expect(served()).toEqual([url(3)]));
+  });
+
+  it('waits for the first measurement of all its endpoints, and no other service with it', async () => {
+    wanted.push(endpoint(3));
+    start().stop();
+    await soon(() => expect(served()).toHaveLength(3));
+    ledger.commit([], ledger.header.timestamp + 10_000);
+    unending.add(url(1));
+    wanted = [endpoint(1), endpoint(2), { ...endpoint(4), serviceId: 'payments/other' }];
+    const submit = vi.spyOn(client, 'submit');
+    start();
+    const told = () => submit.mock.calls.filter(([type]) => type !== 'endpoint.put').map(([type, payload]) => [type, JSON.stringify(payload).includes(SERVICE)]);
+    await soon(() => expect(told().slice(0, 2)).toEqual(Array(2).fill(['endpoint.beat', false])));
+    expect(served()).toHaveLength(3);
   });
 
   it('is not told again and again where the ledger refuses, and holds up nobody', async () => {

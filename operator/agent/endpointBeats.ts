@@ -5,7 +5,8 @@ import type { ChainWriter } from '../ledger/chainWriter.js';
 import { describeError } from '../../kube/describeError.js';
 import type { Logger } from '../runtime/logger.js';
 import { answerMicros } from './answerTime.js';
-import { beatsOf, idOf, planOf, withinRoom, type EndpointFacts, type EndpointPlan } from './endpointPlan.js';
+import { beatsOf, idOf, planOf, withinRoom, type EndpointFacts, type EndpointName, type EndpointPlan } from './endpointPlan.js';
+import { Probes } from './probes.js';
 
 const EVERY_MS = 1_000;
 /** Put, and removed, in one look: everybody's beats wait for them. */
@@ -24,7 +25,17 @@ export interface EndpointSources extends Pick<EndpointFacts, 'isCommitted' | 'si
   measure?: typeof answerMicros;
 }
 
+type Answer = Pick<TransactionResult, 'outcome' | 'code' | 'reason'>;
+
+/** What the validators refuse before the ledger sees it, as if that had. Throws any other error. */
+function asRefusal(error: unknown): Answer {
+  const { code, message } = describeError(error);
+  if (code !== 'Refused') throw error;
+  return { outcome: 'refused', code, reason: message };
+}
+
 export class EndpointBeats {
+  readonly #probes: Probes;
   /** Undefined: to be read. */
   #known: Map<string, ServiceEndpoint> | undefined;
   #readAt = performance.now();
@@ -34,7 +45,9 @@ export class EndpointBeats {
   #soon = false;
   #timer: NodeJS.Timeout | undefined;
 
-  constructor(private readonly sources: EndpointSources) {}
+  constructor(private readonly sources: EndpointSources) {
+    this.#probes = new Probes(sources.measure ?? answerMicros);
+  }
 
   start(): void {
     void this.#run();
@@ -79,10 +92,14 @@ export class EndpointBeats {
     const known = (this.#known ??= await this.sources.onLedger());
     const { put, remove, silent } = this.#plan();
     await Promise.all(put.map((endpoint) => this.#put(known, endpoint)));
-    const measured = await Promise.all([...known.values()].map((endpoint) => this.#measure(endpoint, silent)));
-    await Promise.all(beatsOf(measured).map((endpoints) => this.#beat(endpoints)));
+    const all = [...known.values()];
+    const { measured, unmeasured } = await this.#probes.round(all.filter((endpoint) => !silent.has(idOf(endpoint))));
+    const unasked = all.filter((endpoint) => silent.has(idOf(endpoint))).map(({ serviceId, endpointUrl }) => ({ serviceId, endpointUrl, healthy: false, latencyMicros: 0 }));
+    // A service is told of as a whole, or those of it that are not measured yet would lose their calls.
+    const isWhole = ({ serviceId }: EndpointName) => !unmeasured.has(serviceId);
+    await Promise.all(beatsOf([...measured, ...unasked].filter(isWhole)).map((endpoints) => this.#beat(endpoints)));
     // After the beat: a removal shares the calls anew, and whoever was not heard for long, as while no agent ran, would lose them and be late for it (6.2).
-    await Promise.all(remove.map((endpoint) => this.#remove(known, endpoint)));
+    await Promise.all(remove.filter(isWhole).map((endpoint) => this.#remove(known, endpoint)));
   }
 
   async #put(known: Map<string, ServiceEndpoint>, endpoint: ServiceEndpoint): Promise<void> {
@@ -94,11 +111,9 @@ export class EndpointBeats {
     if (await this.#isTaken(endpoint, this.sources.chain.send('endpoint.remove', { serviceId, endpointUrl }))) known.delete(idOf(endpoint));
   }
 
-  /** One that is refused, by the ledger or by the validators before it, holds up no other. */
-  async #isTaken(endpoint: ServiceEndpoint, sent: Promise<Pick<TransactionResult, 'outcome' | 'code' | 'reason'>>): Promise<boolean> {
-    const { outcome, code, reason } = await sent.catch((error: unknown) => {
-      const { code: failure, message } = describeError(error);
-      if (failure === 'Refused') return { outcome: 'refused', code: failure, reason: message };
+  /** One that is refused holds up no other. */
+  async #isTaken(endpoint: ServiceEndpoint, sent: Promise<Answer>): Promise<boolean> {
+    const { outcome, code, reason } = await sent.catch(asRefusal).catch((error: unknown) => {
       // The ledger may have taken it.
       this.#known = undefined;
       throw error;
@@ -109,15 +124,9 @@ export class EndpointBeats {
     return false;
   }
 
-  async #measure(endpoint: ServiceEndpoint, silent: ReadonlySet<string>): Promise<EndpointHealth> {
-    const { serviceId, endpointUrl } = endpoint;
-    const micros = silent.has(idOf(endpoint)) ? undefined : await (this.sources.measure ?? answerMicros)(endpointUrl);
-    return { serviceId, endpointUrl, healthy: micros !== undefined, latencyMicros: micros ?? 0 };
-  }
-
-  /** Refused as a whole when the ledger has one of them no more: then it is read again. */
+  /** Refused as a whole when the ledger has one of them no more, or has dropped some to make room: then it is read again. */
   async #beat(endpoints: EndpointHealth[]): Promise<void> {
-    const { outcome, code, reason } = await this.sources.chain.send('endpoint.beat', { endpoints });
+    const { outcome, code, reason } = await this.sources.chain.send('endpoint.beat', { endpoints }).catch(asRefusal);
     if (outcome === 'applied') return;
     this.sources.logger.warn(`endpoints: ${reason}`, { code });
     this.#known = undefined;

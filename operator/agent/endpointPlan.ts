@@ -5,9 +5,11 @@ import type { EndpointHealth, ServiceEndpoint } from '../../chain/types.js';
 export type WantedEndpoint = Omit<ServiceEndpoint, 'blsSignature'>;
 
 /** Namespace and name, and address: what the ledger knows an endpoint by. */
-export const idOf = ({ serviceId, endpointUrl }: Pick<ServiceEndpoint, 'serviceId' | 'endpointUrl'>): string => `${serviceId} ${endpointUrl}`;
+export type EndpointName = Pick<ServiceEndpoint, 'serviceId' | 'endpointUrl'>;
+export const idOf = ({ serviceId, endpointUrl }: EndpointName): string => `${serviceId} ${endpointUrl}`;
+export const namespaceOf = ({ serviceId }: EndpointName): string => serviceId.split('/', 1)[0]!;
 
-/** So many can be measured every second. */
+/** So many are told of every second. */
 export const MOST_IN_ALL = 3_000;
 /** Of a ConfigMap's 1 MiB: one tells nodes' own agents what to sign, and each offers that in another, beside its commitment. */
 const MOST_BYTES = 950_000;
@@ -32,7 +34,7 @@ export function withinRoom<E extends WantedEndpoint>(wanted: readonly E[], most 
   if (wanted.length <= most && fitting(wanted).length === wanted.length) return wanted;
   const turns = new Map<string, number>();
   const inTurn = wanted.map((endpoint) => {
-    const namespace = endpoint.serviceId.split('/', 1)[0]!;
+    const namespace = namespaceOf(endpoint);
     const turn = turns.get(namespace) ?? 0;
     turns.set(namespace, turn + 1);
     return { endpoint, turn };

@@ -9,14 +9,14 @@ import { ServicePods } from './servicePods.js';
 const PODS = within('payments', RESOURCES.Pod).collection;
 const SERVICES = RESOURCES.Service.collection;
 
-let lists: Record<string, KubeObject[]>;
+let lists: Record<string, KubeObject[] | Promise<KubeObject[]>>;
 let watches: Map<string, (line: unknown) => void>;
 let version: number;
 let pods: ServicePods;
 let changes: number;
 
 const api = {
-  get: (path: string) => Promise.resolve({ items: lists[path], metadata: { resourceVersion: '1' } }),
+  get: async (path: string) => ({ items: await lists[path], metadata: { resourceVersion: '1' } }),
   watch: (path: string, _query: object, onLine: (line: unknown) => void, signal: AbortSignal) => {
     watches.set(path, onLine);
     return new Promise((_resolve, reject) =>
@@ -44,11 +44,21 @@ describe('pods that serve a Service', () => {
     await soon(() => expect(urls()).toEqual([]));
     expect([...watches.keys()]).toEqual([SERVICES]);
     tell(SERVICES, 'MODIFIED', service('app=api'));
-    expect(urls(), 'they are not known yet').toBeUndefined();
+    expect(urls(), 'nobody waits until they are known').toEqual([]);
     await soon(() => expect(pods.wanted()).toEqual([{ serviceId: 'payments/api', nodeId: 'eu-1', endpointUrl: 'http://10.0.0.1:8080', capabilities: [] }]));
     tell(SERVICES, 'DELETED', service('app=api'));
     expect(urls()).toEqual([]);
     await soon(() => expect([...watches.keys()]).toEqual([SERVICES]));
+  });
+
+  it('are waited for at the start: they may be on the ledger', async () => {
+    let list!: (found: KubeObject[]) => void;
+    lists = { [SERVICES]: [service('app=api')], [PODS]: new Promise((resolve) => (list = resolve)) };
+    pods.start();
+    await soon(() => expect(watches.has(SERVICES)).toBe(true));
+    expect(urls()).toBeUndefined();
+    list([pod(1)]);
+    await soon(() => expect(urls()).toEqual(['http://10.0.0.1:8080']));
   });
 
   it('are followed at once', async () => {

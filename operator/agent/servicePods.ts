@@ -26,6 +26,8 @@ export class ServicePods {
   readonly #allowance = new Allowance();
   /** By namespace. */
   readonly #pods = new Map<string, Informer<Pod>>();
+  /** Of the namespaces that asked at the start, and so may have endpoints that are to stay. Nobody waits for later ones, or a tenant could have all wait by asking again and again. */
+  readonly #awaited = new WeakSet<Informer<Pod>>();
 
   constructor(private readonly sources: ServicePodsSources) {
     const { api, logger, metrics, changed } = sources;
@@ -43,9 +45,9 @@ export class ServicePods {
     await Promise.all([this.#services.stop(), ...[...this.#pods.values()].map((pods) => pods.stop())]);
   }
 
-  /** Undefined while a copy is not complete. */
+  /** Undefined until the first copies are complete. */
   wanted(): WantedEndpoint[] | undefined {
-    if (!this.#services.synced || [...this.#pods.values()].some(({ synced }) => !synced)) return undefined;
+    if (!this.#services.synced || [...this.#pods.values()].some((pods) => !pods.synced && this.#awaited.has(pods))) return undefined;
     return this.#ofEach((service, pods) => endpointsOf(service, pods));
   }
 
@@ -83,6 +85,7 @@ export class ServicePods {
     const { api, logger, metrics, changed } = this.sources;
     const made = new Informer<Pod>(api, within(namespace, RESOURCES.Pod), logger, metrics, podCopy(this.#allowance));
     this.#pods.set(namespace, made);
+    if (!this.#services.synced) this.#awaited.add(made);
     made.onChange(changed);
     void made.start().then(changed);
   }
