@@ -150,18 +150,15 @@ describe('who serves a service', () => {
     await soon(() => expect(served()).toEqual([url(3)]));
   });
 
-  it('waits for the first measurement of all its endpoints, and no other service with it', async () => {
-    wanted.push(endpoint(3));
+  it('keeps its calls while a new agent has no answer of it, and gets none before its first', async () => {
     start().stop();
-    await soon(() => expect(served()).toHaveLength(3));
+    await soon(() => expect(served()).toHaveLength(2));
     ledger.commit([], ledger.header.timestamp + 10_000);
-    unending.add(url(1));
-    wanted = [endpoint(1), endpoint(2), { ...endpoint(4), serviceId: 'payments/other' }];
-    const submit = vi.spyOn(client, 'submit');
+    unending = new Set([url(1), url(3)]);
+    wanted = [endpoint(1), endpoint(3), endpoint(4)];
     start();
-    const told = () => submit.mock.calls.filter(([type]) => type !== 'endpoint.put').map(([type, payload]) => [type, JSON.stringify(payload).includes(SERVICE)]);
-    await soon(() => expect(told().slice(0, 2)).toEqual(Array(2).fill(['endpoint.beat', false])));
-    expect(served()).toHaveLength(3);
+    await soon(() => expect(ledger.state.get(stateKeys.endpoint(SERVICE, url(2)))).toBeUndefined());
+    expect(served()).toEqual([url(1), url(4)]);
   });
 
   it('is not told again and again where the ledger refuses, and holds up nobody', async () => {

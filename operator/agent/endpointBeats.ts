@@ -1,12 +1,12 @@
 // Tells the ledger who serves which service, and every second how each answers: gather → decide → apply; a change is told at once (agreement 2.1, 6.2).
 import { boundedCache } from '../../api/boundedCache.js';
-import type { EndpointHealth, ServiceEndpoint, TransactionResult } from '../../chain/types.js';
+import type { EndpointHealth, EndpointRecord, ServiceEndpoint, TransactionResult } from '../../chain/types.js';
 import type { ChainWriter } from '../ledger/chainWriter.js';
 import { describeError } from '../../kube/describeError.js';
 import type { Logger } from '../runtime/logger.js';
 import { answerMicros } from './answerTime.js';
-import { beatsOf, idOf, planOf, withinRoom, type EndpointFacts, type EndpointName, type EndpointPlan } from './endpointPlan.js';
-import { Probes } from './probes.js';
+import { beatsOf, idOf, planOf, withinRoom, type EndpointFacts, type EndpointPlan } from './endpointPlan.js';
+import { Probes, type Answers } from './probes.js';
 
 const EVERY_MS = 1_000;
 /** Put, and removed, in one look: everybody's beats wait for them. */
@@ -21,7 +21,7 @@ export interface EndpointSources extends Pick<EndpointFacts, 'isCommitted' | 'si
   logger: Logger;
   wanted: () => Pick<EndpointFacts, 'wanted' | 'pausing' | 'complete'>;
   /** What the ledger has on nodes of ours. */
-  onLedger: () => Promise<Map<string, ServiceEndpoint>>;
+  onLedger: () => Promise<Map<string, EndpointRecord>>;
   measure?: typeof answerMicros;
 }
 
@@ -38,6 +38,8 @@ export class EndpointBeats {
   readonly #probes: Probes;
   /** Undefined: to be read. */
   #known: Map<string, ServiceEndpoint> | undefined;
+  /** How each has answered last, or how the ledger has it. So it is told where there was no time to ask: one that is left out of a beat would lose its calls. */
+  #micros: Answers = new Map();
   #readAt = performance.now();
   readonly #refused = boundedCache<true>(4_096, { ttl: REFUSAL_STANDS_MS });
   #stopped = false;
@@ -89,17 +91,21 @@ export class EndpointBeats {
 
   async #look(): Promise<void> {
     if (performance.now() - this.#readAt > READ_EVERY_MS) [this.#known, this.#readAt] = [undefined, performance.now()];
-    const known = (this.#known ??= await this.sources.onLedger());
+    const known = (this.#known ??= await this.#read());
     const { put, remove, silent } = this.#plan();
     await Promise.all(put.map((endpoint) => this.#put(known, endpoint)));
-    const all = [...known.values()];
-    const { measured, unmeasured } = await this.#probes.round(all.filter((endpoint) => !silent.has(idOf(endpoint))));
-    const unasked = all.filter((endpoint) => silent.has(idOf(endpoint))).map(({ serviceId, endpointUrl }) => ({ serviceId, endpointUrl, healthy: false, latencyMicros: 0 }));
-    // A service is told of as a whole, or those of it that are not measured yet would lose their calls.
-    const isWhole = ({ serviceId }: EndpointName) => !unmeasured.has(serviceId);
-    await Promise.all(beatsOf([...measured, ...unasked].filter(isWhole)).map((endpoints) => this.#beat(endpoints)));
+    const answers = await this.#probes.round([...known.values()].filter((endpoint) => !silent.has(idOf(endpoint))));
+    this.#micros = new Map([...known.keys()].map((id) => [id, silent.has(id) ? undefined : (answers.has(id) ? answers : this.#micros).get(id)]));
+    const measured = [...known].map(([id, { serviceId, endpointUrl }]) => ({ serviceId, endpointUrl, healthy: this.#micros.get(id) !== undefined, latencyMicros: this.#micros.get(id) ?? 0 }));
+    await Promise.all(beatsOf(measured).map((endpoints) => this.#beat(endpoints)));
     // After the beat: a removal shares the calls anew, and whoever was not heard for long, as while no agent ran, would lose them and be late for it (6.2).
-    await Promise.all(remove.filter(isWhole).map((endpoint) => this.#remove(known, endpoint)));
+    await Promise.all(remove.map((endpoint) => this.#remove(known, endpoint)));
+  }
+
+  async #read(): Promise<Map<string, ServiceEndpoint>> {
+    const records = [...(await this.sources.onLedger())];
+    this.#micros = new Map(records.map(([id, { healthStatus, latencyMicros }]) => [id, healthStatus === 'Healthy' ? latencyMicros : undefined]));
+    return new Map(records.map(([id, { healthStatus: _health, latencyMicros: _latency, lastHeartbeat: _heard, ...endpoint }]) => [id, endpoint]));
   }
 
   async #put(known: Map<string, ServiceEndpoint>, endpoint: ServiceEndpoint): Promise<void> {

@@ -1,18 +1,13 @@
 // The service endpoints that the ledger has on nodes that are ours to speak for.
 import type { ChainClient } from '../../chain/client/types.js';
-import { stateKeys, type EndpointRecord, type NodeRecord, type ServiceEndpoint } from '../../chain/types.js';
+import { stateKeys, type EndpointRecord, type NodeRecord } from '../../chain/types.js';
 import { idOf } from './endpointPlan.js';
 
 export async function endpointsOnLedger(
   client: Pick<ChainClient, 'listState'>,
   isOurs: (node: NodeRecord) => boolean,
-): Promise<Map<string, ServiceEndpoint>> {
+): Promise<Map<string, EndpointRecord>> {
   const ours = new Set((await client.listState(stateKeys.node(''), isOurs)).map(({ value }) => value.name));
   const records = await client.listState<EndpointRecord>('endpoint/', ({ nodeId }) => ours.has(nodeId));
-  return new Map(
-    records.map(({ value: { healthStatus: _health, latencyMicros: _latency, lastHeartbeat: _heard, ...endpoint } }) => [
-      idOf(endpoint),
-      endpoint satisfies ServiceEndpoint,
-    ]),
-  );
+  return new Map(records.map(({ value }) => [idOf(value), value]));
 }
