@@ -1,5 +1,6 @@
-// What is wrong with JSON is said in the words of Node.js 20, whichever version runs this.
-import { expect, it } from 'vitest';
+// JSON is read, and what is wrong with it is said, as by Node.js 20, whichever version runs this.
+import fc from 'fast-check';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { parseJson } from './parseJson.js';
 
 it.each([
@@ -21,4 +22,27 @@ it.each([
 
 it('reads JSON', () => {
   expect(parseJson('{"a":[1]}')).toEqual({ a: [1] });
+});
+
+it.each(['x\t', 'x"', 'x\\y', 'x\\"', '\u0001:', '"x'])('takes the name %j for no other that was read before', (name) => {
+  const [text, parse] = [JSON.stringify({ b: 1, [name]: 2 }).replace(':2', ' \n:2'), JSON.parse];
+  // As Node.js 24 does once it has read such an object.
+  const misreading = vi.spyOn(JSON, 'parse').mockImplementation((one) => (one === text ? { b: 1, 'x\\': 2 } : parse(one)));
+  onTestFinished(() => misreading.mockRestore());
+  expect(parseJson(text)).toEqual({ b: 1, [name]: 2 });
+});
+
+it('reads whatever stands beside a name with an escape', () => {
+  const tricky = fc.string({ unit: fc.constantFrom('\\', '"', ':', ',', '{', ']', '\n', ' ', 'x') });
+  fc.assert(
+    fc.property(fc.oneof(fc.jsonValue(), fc.dictionary(tricky, fc.array(tricky))), fc.nat(2), (value, indent) => {
+      const text = JSON.stringify([{ '\n': value }, value], null, indent);
+      expect(JSON.stringify(parseJson(text), null, indent)).toBe(text);
+    }),
+  );
+});
+
+it('keeps __proto__ a member, the last of two of a name, and any depth, beside a name with an escape', () => {
+  expect(Object.entries(parseJson('{"a":1,"__proto__":{"b":-0},"\\n":1e400,"\\u0061":2}') as object)).toEqual([['a', 2], ['__proto__', { b: -0 }], ['\n', Infinity]]);
+  expect(parseJson(`${'['.repeat(100_000)}{"\\n":1}${']'.repeat(100_000)}`)).toHaveLength(1);
 });

@@ -1,11 +1,60 @@
-// JSON.parse whose errors are the same in every version of Node.js: receipts of protocol version 1 hold them, so validators that run two versions have to agree on them.
+// JSON.parse whose values and errors are the same in every version of Node.js, whatever was parsed before: validators have to agree on them, and receipts of protocol version 1 hold the errors.
 
 const COLON = /^Expected ':' after property name in JSON at position (\d+)$/;
+/** The end of a member's name that has an escape, and some strings that only look so. */
+const ESCAPED_NAME = /\\.[^"\\]*"\s*:/;
 /** Characters on either side of what is unexpected. */
 const CONTEXT = 10;
 
 /** Throws SyntaxError in the words of Node.js 20, which version 0.1.0 runs on. */
 export function parseJson(text: string): unknown {
+  const value = parseNatively(text);
+  // Node.js 24 takes the name "x\t" for "x\\" when it has seen that in a similar object (https://github.com/nodejs/node/issues/63785).
+  return text.includes('\\') && ESCAPED_NAME.test(text) ? parseByTokens(text) : value;
+}
+
+/** Of valid JSON, however deep. */
+function parseByTokens(text: string): unknown {
+  const whole: unknown[] = [];
+  const open: (unknown[] | Record<string, unknown>)[] = [whole];
+  let name: string | undefined;
+  for (let at = 0, end = 0; at < text.length; at = end) {
+    end = endOfToken(text, at);
+    const first = text[at]!;
+    if (first === '}' || first === ']') open.pop();
+    if (isBetween(first)) continue;
+    const value: unknown = first === '{' ? {} : first === '[' ? [] : JSON.parse(text.slice(at, end));
+    const parent = open[open.length - 1]!;
+    if (Array.isArray(parent)) parent.push(value);
+    else if (name === undefined) name = value as string;
+    else {
+      setMember(parent, name, value);
+      name = undefined;
+    }
+    if (first === '{' || first === '[') open.push(value as unknown[]);
+  }
+  return whole[0];
+}
+
+/** Whether it begins no value, and ends a number or a word. */
+const isBetween = (character: string): boolean => character <= ' ' || character === ',' || character === ':' || character === '}' || character === ']';
+
+function endOfToken(text: string, at: number): number {
+  const first = text[at]!;
+  let last = at;
+  if (first === '"') {
+    do last = text.indexOf('"', last + 1);
+    while (isEscaped(text, last));
+  } else if (!isBetween(first) && first !== '{' && first !== '[') while (!isBetween(text[last + 1] ?? ' ')) last++;
+  return last + 1;
+}
+
+function setMember(object: Record<string, unknown>, name: string, value: unknown): void {
+  if (name === '__proto__') Object.defineProperty(object, name, { value, writable: true, enumerable: true, configurable: true });
+  else object[name] = value;
+}
+
+function parseNatively(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch (cause) {

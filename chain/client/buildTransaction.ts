@@ -3,6 +3,7 @@ import { canonicalJson } from '../../crypto/canonicalJson.js';
 import { signEd25519 } from '../../crypto/ed25519.js';
 import { toHex } from '../../crypto/encoding.js';
 import { sha256Hex } from '../../crypto/hash.js';
+import { parseJson } from '../../crypto/parseJson.js';
 import { makeBatch } from '../batchSignature.js';
 import { transactionMessage, transactionsMessage } from '../signedMessages.js';
 import type { TransactionBody } from '../types.js';
@@ -29,7 +30,7 @@ export function unsigned(body: TransactionBody): UnsignedTransaction {
 /** By which validators speak of the text: for what cannot be read, the hash of all of it. */
 export function idOfSent(raw: string): string {
   try {
-    return unsigned((JSON.parse(raw) as { body: TransactionBody }).body).id;
+    return unsigned((parseJson(raw) as { body: TransactionBody }).body).id;
   } catch {
     return sha256Hex(raw);
   }

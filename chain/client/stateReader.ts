@@ -2,6 +2,7 @@
 import { sha256Hex } from '../../crypto/hash.js';
 import { canonicalJson } from '../../crypto/canonicalJson.js';
 import { verifyStateProof } from '../../crypto/stateProof.js';
+import { parseJson } from '../../crypto/parseJson.js';
 import { LARGE_PAGE } from '../inflow.js';
 import { ONE_RECORD, stateAnswer, stateListAnswer, type CertifiedHeader, type StateListAnswer } from './answers.js';
 import type { Question, Validators } from './askValidators.js';
@@ -49,7 +50,7 @@ export class VerifyingStateReader {
         const value = answer.value ?? undefined;
         if (!verifyStateProof(answer.header.stateRoot, key, value, answer.proof))
           throw unverified(`the proof of ${key} does not lead to the state root of block ${answer.header.height}`);
-        return { value: value === undefined ? undefined : (JSON.parse(value) as T), height: answer.header.height };
+        return { value: value === undefined ? undefined : (parseJson(value) as T), height: answer.header.height };
       },
     };
     const deadline = performance.now() + timeoutMs;
@@ -81,7 +82,7 @@ export class VerifyingStateReader {
       after = ends.filter((end) => end !== undefined).toSorted()[0];
       for (const key of [...found.keys()].toSorted()) {
         if (after !== undefined && key > after) break;
-        const value = JSON.parse(found.get(key)!.value) as T;
+        const value = parseJson(found.get(key)!.value) as T;
         if (isWanted(value, key)) listed.push({ key, value });
       }
     } while (after !== undefined);
@@ -97,7 +98,7 @@ export class VerifyingStateReader {
         const text = canonicalJson(body);
         if (sha256Hex(text) !== hash) throw unverified(`the object that was answered does not have the hash ${hash}`);
         // As the ledger reads it: the hash says nothing of the order of members, which shows in verdicts.
-        return JSON.parse(text) as unknown;
+        return parseJson(text);
       },
     });
   }

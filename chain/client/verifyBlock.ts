@@ -1,5 +1,6 @@
 // Checks the body of a block against its header: the transactions, and the receipts that it appends to the log (RFC 9162 roots).
 import { toHex } from '../../crypto/encoding.js';
+import { parseJson } from '../../crypto/parseJson.js';
 import type { MerkleFrontier } from '../../receipts/merkle/merkleFrontier.js';
 import { leafHashOfText, merkleRoot } from '../../receipts/merkle/treeHash.js';
 import { statementShape } from '../../receipts/receiptShapes.js';
@@ -44,7 +45,7 @@ function resultOf(payload: string, height: number, index: number): FinalisedResu
 
 function readStatement(payload: string, height: number, index: number): Statement {
   try {
-    return statementShape(JSON.parse(payload), 'statement');
+    return statementShape(parseJson(payload), 'statement');
   } catch (cause) {
     if (cause instanceof ShapeError || cause instanceof SyntaxError)
       throw unverified(`receipt ${index} of block ${height} is no statement: ${cause.message}`);

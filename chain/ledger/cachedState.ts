@@ -1,5 +1,6 @@
 // Remembers what was read of the state at the head, parsed, from one block to the next: most operations ask for the same few records.
 import { LRUCache } from 'lru-cache';
+import { parseJson } from '../../crypto/parseJson.js';
 import { weightOfJson } from '../../api/weightOfJson.js';
 import { stateKeys } from '../types.js';
 import { merged, nameOf, narrowed, type Listing, type Scope } from './listing.js';
@@ -43,7 +44,7 @@ export class CachedState implements StateReader {
   value(key: string): unknown {
     const known = this.#record(key);
     if (known.text === undefined) return undefined;
-    return (known.value ??= JSON.parse(known.text));
+    return (known.value ??= parseJson(known.text));
   }
 
   listing(scope: Scope): Listing {
@@ -74,7 +75,7 @@ export class CachedState implements StateReader {
 
   #read(prefix: string): Listing {
     const entries = [...this.base.list(prefix)];
-    return { scope: { prefix }, keys: entries.map(([key]) => key), values: entries.map(([, text]) => JSON.parse(text) as unknown) };
+    return { scope: { prefix }, keys: entries.map(([key]) => key), values: entries.map(([, text]) => parseJson(text)) };
   }
 
   #record(key: string): Known {
@@ -94,4 +95,4 @@ export class CachedState implements StateReader {
 }
 
 const parsedInOrder = (changes: readonly [key: string, value: string | undefined][]): [string, unknown][] =>
-  changes.map(([key, text]): [string, unknown] => [key, text === undefined ? undefined : JSON.parse(text)]).sort(([a], [b]) => (a < b ? -1 : 1));
+  changes.map(([key, text]): [string, unknown] => [key, text === undefined ? undefined : parseJson(text)]).sort(([a], [b]) => (a < b ? -1 : 1));

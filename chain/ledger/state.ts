@@ -1,5 +1,6 @@
 // The ledger's records by key: what a block reads, and the copy-on-write layer that holds what it would change.
 import { canonicalJson } from '../../crypto/canonicalJson.js';
+import { parseJson } from '../../crypto/parseJson.js';
 import { merged, nameOf, narrowed, patched, type Listing, type Scope } from './listing.js';
 
 /** Values are canonical JSON. `list` yields the records whose key has the prefix, in key order. */
@@ -15,7 +16,7 @@ export interface StateReader {
 export function recordAt<T>(reader: Pick<StateReader, 'get' | 'value'>, key: string): T | undefined {
   if (reader.value) return reader.value(key) as T | undefined;
   const text = reader.get(key);
-  return text === undefined ? undefined : (JSON.parse(text) as T);
+  return text === undefined ? undefined : (parseJson(text) as T);
 }
 
 interface Change {
@@ -44,7 +45,7 @@ export class Overlay implements StateReader {
     const change = this.#changes.get(key);
     if (!change) return recordAt(this.base, key);
     const text = textOf(change);
-    return text === undefined ? undefined : JSON.parse(text);
+    return text === undefined ? undefined : parseJson(text);
   }
 
   *list(prefix: string): Iterable<[string, string]> {
@@ -65,7 +66,7 @@ export class Overlay implements StateReader {
     if (this.base.value) return this.base.value(key) as T | undefined;
     if (!this.#parsed.has(key)) {
       const text = this.base.get(key);
-      this.#parsed.set(key, text === undefined ? undefined : JSON.parse(text));
+      this.#parsed.set(key, text === undefined ? undefined : parseJson(text));
     }
     return this.#parsed.get(key) as T | undefined;
   }
@@ -77,7 +78,7 @@ export class Overlay implements StateReader {
 
   /** The same, parsed anew and not kept: for what is written all over next, each write of which would copy a listing, or of which there can be too much to keep. */
   recordsOnce<T>(prefix: string): T[] {
-    return Array.from(this.list(prefix), ([, text]) => JSON.parse(text) as T);
+    return Array.from(this.list(prefix), ([, text]) => parseJson(text) as T);
   }
 
   write(key: string, value: object): void {

@@ -1,5 +1,6 @@
 // What a validator reports so that its hour can be measured: that it is there, once a slot, and, in turn with the others, certificates that show who signed (agreement 4.1).
 import type { Ed25519KeyPair } from '../../crypto/ed25519.js';
+import { parseJson } from '../../crypto/parseJson.js';
 import { signersOf } from '../../receipts/certificates.js';
 import { agreedParameters } from '../ledger/parameters/parameters.js';
 import { protocolAt } from '../ledger/protocol/protocol.js';
@@ -65,7 +66,7 @@ export class DutyReporter {
       if (!known) continue; // of before the snapshot that the chain began with here
       const { header, certificate } = known;
       const text = store.get(creditKey(at));
-      const credited = text === undefined ? [] : (JSON.parse(text) as CreditRecord).signers;
+      const credited = text === undefined ? [] : (parseJson(text) as CreditRecord).signers;
       const signers = signersOf(certificate!, this.chain.setAt(at).set.validators.length) ?? [];
       if (signers.some((index) => !credited.includes(index))) found.push(mayBeBare && certificate!.round === 0 ? { certificate: certificate! } : { header, certificate: certificate! });
     }

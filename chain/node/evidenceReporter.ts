@@ -1,5 +1,6 @@
 // Takes what this validator saw another one contradict, keeps it durable, and has it on the chain: one report, sent with the own account.
 import type { Ed25519KeyPair } from '../../crypto/ed25519.js';
+import { parseJson } from '../../crypto/parseJson.js';
 import type { Signed } from '../consensus/types.js';
 import { EVIDENCE_WINDOW, evidenceKey } from '../ledger/evidence/evidenceOperations.js';
 import type { EvidencePayloads } from '../evidenceTypes.js';
@@ -44,7 +45,7 @@ export class EvidenceReporter {
 
   /** What an earlier run had kept. Who signs heights that are still to come here, as after the block store was removed, is not known yet: such reports wait in the log for another run. */
   restore(reports: readonly string[]): void {
-    for (const report of reports.map((text) => JSON.parse(text) as Report)) if (report.first.payload.height <= this.chain.height + 1) this.#add(report);
+    for (const report of reports.map((text) => parseJson(text) as Report)) if (report.first.payload.height <= this.chain.height + 1) this.#add(report);
   }
 
   /** Both signatures are good. Resolves when it cannot be forgotten any more. */

@@ -1,4 +1,5 @@
 // What was testified, disclosed or appealed in a case: its record has no such texts, which are in transactions and receipts.
+import { parseJson } from '../../crypto/parseJson.js';
 import { hashOfJson } from '../../chain/client/hashOfJson.js';
 import { predicateOf } from '../../chain/client/predicateOf.js';
 import type { ChainClient } from '../../chain/client/types.js';
@@ -16,7 +17,7 @@ const filingIn = (payload: unknown): Filing => (payload as Filing)?.payload ?? (
 
 /** Of case.open and case.evidence. */
 function evidenceIn(raw: string): Evidence[] {
-  const { type, payload } = (JSON.parse(raw) as SignedTransaction).body;
+  const { type, payload } = (parseJson(raw) as SignedTransaction).body;
   if (type !== 'case.open' && type !== 'case.evidence' && type !== 'instruction.carry') return [];
   return [filingIn(payload)?.evidence ?? []].flat();
 }
@@ -52,7 +53,7 @@ export async function appealsOf(client: Pick<ChainClient, 'receiptsFor' | 'onBlo
   const appeals: string[] = [];
   for (const { receiptId, blockHeight, details } of predicates.filter(({ outcome, code }) => outcome === 'applied' && code === 'Appealed').toReversed()) {
     for await (const { transactions } of readBlocks(client, blockHeight, blockHeight)) {
-      const { payload } = (JSON.parse(transactions.find((raw) => idOfText(raw) === receiptId)!) as SignedTransaction).body;
+      const { payload } = (parseJson(transactions.find((raw) => idOfText(raw) === receiptId)!) as SignedTransaction).body;
       appeals.push(`to tier ${(details as { tier: number }).tier}: ${filingIn(payload)!.grounds}`);
     }
   }

@@ -1,4 +1,5 @@
 // An operation decided again with all that it followed from: the blocks up to its own are executed on the newest certified state before them that can be had.
+import { parseJson } from '../../crypto/parseJson.js';
 import { NodeError } from '../../chain/node/nodeError.js';
 import { firstDifference } from '../../chain/ledger/firstDifference.js';
 import type { FinalisedBlock } from '../../chain/types.js';
@@ -36,7 +37,7 @@ export async function replayBlocks(chain: OpenChain, { statement, height }: Read
     if (error instanceof NodeError && error.code === 'Diverged') throw new CliError(`not the same: ${error.message}`, 1, { cause: error });
     throw error;
   });
-  const difference = firstDifference(statement, JSON.parse(last!.statements[statement.predicate.index] ?? 'null'), 'receipt');
+  const difference = firstDifference(statement, parseJson(last!.statements[statement.predicate.index] ?? 'null'), 'receipt');
   if (difference !== undefined) throw new CliError(`not the same: executing block ${height} again gives another ${difference}`, 1);
   return { from, blocks: height - from, transactions };
 }

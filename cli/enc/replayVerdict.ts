@@ -6,6 +6,7 @@ import { firstDifference } from '../../chain/ledger/firstDifference.js';
 import { receiptObject } from '../../chain/ledger/receiptOf.js';
 import { stateKeys, type FinalisedBlock, type PolicySetRecord, type SignedTransaction, type TransactionBody } from '../../chain/types.js';
 import { sha256OfJson } from '../../crypto/canonicalJson.js';
+import { parseJson } from '../../crypto/parseJson.js';
 import { evaluate } from '../../policy/evaluate.js';
 import type { AdmissionFacts, PolicySet, Verdict } from '../../policy/types.js';
 import { MAX_REASON_BYTES, type ReceiptPredicate } from '../../receipts/types.js';
@@ -42,7 +43,7 @@ function detailsOf(facts: AdmissionFacts, own: Verdict, told: unknown): unknown 
 }
 
 function recordedIn(block: FinalisedBlock, { index, operationHash }: ReceiptPredicate): Recorded {
-  const { body } = JSON.parse(block.transactions[index] ?? '{}') as Partial<SignedTransaction<'admission.verdict'>>;
+  const { body } = parseJson(block.transactions[index] ?? '{}') as Partial<SignedTransaction<'admission.verdict'>>;
   if (body === undefined || sha256OfJson(body) !== operationHash) throw new CliError(`transaction ${index} of block ${block.header.height} is not the one that the receipt names`, 1);
   return body;
 }

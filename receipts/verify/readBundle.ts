@@ -1,5 +1,6 @@
 // Reads a saved receipt: bytes or text of a file into a bundle of the exact shape, or what is wrong with it.
 import { CodecError, fromUtf8 } from '../../crypto/encoding.js';
+import { parseJson } from '../../crypto/parseJson.js';
 import { bundleShape } from '../receiptShapes.js';
 import { ShapeError } from '../shape.js';
 import type { ReceiptBundle } from '../types.js';
@@ -15,7 +16,7 @@ export function readBundle(data: Uint8Array | string): BundleReading {
   if (data.length === 0) return noReceipt('it is empty');
   let value: unknown;
   try {
-    value = JSON.parse(typeof data === 'string' ? data : fromUtf8(data));
+    value = parseJson(typeof data === 'string' ? data : fromUtf8(data));
   } catch (error) {
     if (error instanceof SyntaxError || error instanceof CodecError) return noReceipt(`it is not JSON (${error.message})`);
     throw error;

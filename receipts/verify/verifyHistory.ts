@@ -1,5 +1,6 @@
 // Verifies that a list of receipts is all of one scope's between two heights: the statements around the range and the hashes after it lead to the head in the ledger.
 import { fromHex, utf8 } from '../../crypto/encoding.js';
+import { parseJson } from '../../crypto/parseJson.js';
 import { extendHistory, scopesOf, type HistoryRecord } from '../history.js';
 import { leafHash } from '../merkle/treeHash.js';
 import { MAX_STATEMENT_BYTES, statementShape } from '../receiptShapes.js';
@@ -63,7 +64,7 @@ function within(statements: Statement[], { before, later }: HistoryAnswer, { sco
 
 function read(payload: string): Statement | string {
   try {
-    return statementShape(JSON.parse(payload), 'statement') as Statement;
+    return statementShape(parseJson(payload), 'statement') as Statement;
   } catch (error) {
     if (error instanceof SyntaxError || error instanceof ShapeError) return error.message;
     throw error;

@@ -1,5 +1,6 @@
 // A history that is kept in a file: all receipts of a scope between two heights, and what proves to whoever trusts the genesis that none is missing. In parts, for a long one does not fit an answer.
 import { verifyStateProof, type StateProof } from '../../crypto/stateProof.js';
+import { parseJson } from '../../crypto/parseJson.js';
 import { blockHeaderShape, certificateShape, chainIdShape } from '../chainShapes.js';
 import { EMPTY_HISTORY, historyKey, type HistoryRecord } from '../history.js';
 import { MAX_SET_STEPS, setStepShape } from '../setSteps.js';
@@ -53,7 +54,7 @@ export function verifyPart(answer: ProvedAnswer, range: HistoryRange): PartVerdi
   if (!verifyStateProof(header.stateRoot, key, value ?? undefined, proof)) return refuse(`the proof of ${key} does not lead to the state root of block ${header.height}`);
   const end = endOf(answer, range.to);
   if (!(end >= range.from)) return refuse(`the answer about ${range.scope} ends before block ${range.from}`);
-  const verdict = verifyHistory(answer, { ...range, to: end }, value === null ? EMPTY_HISTORY : (JSON.parse(value) as HistoryRecord));
+  const verdict = verifyHistory(answer, { ...range, to: end }, value === null ? EMPTY_HISTORY : (parseJson(value) as HistoryRecord));
   if (!verdict.ok) return refuse(verdict.message);
   // Those next to the range too: they say for what time it is whole.
   const ahead = verdict.shown.map(({ predicate }) => predicate).find(({ blockHeight, timestamp }) => blockHeight > header.height || timestamp > header.timestamp);

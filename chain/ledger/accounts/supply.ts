@@ -1,4 +1,5 @@
 // Conservation: balances, stakes, escrow, pools and what was burned always add up to the supply of the genesis (agreement 4).
+import { parseJson } from '../../../crypto/parseJson.js';
 import { stateKeys, type AccountRecord, type SupplyRecord } from '../../types.js';
 import type { Overlay, StateReader } from '../state.js';
 
@@ -14,8 +15,8 @@ export interface SupplyCheck {
 /** Adds up every account; for tests, replays and audits. */
 export function checkSupply(reader: StateReader): SupplyCheck {
   let found = 0;
-  for (const [, text] of reader.list(ACCOUNTS)) found += held(JSON.parse(text) as AccountRecord);
-  const supply = JSON.parse(reader.get(stateKeys.supply)!) as SupplyRecord;
+  for (const [, text] of reader.list(ACCOUNTS)) found += held(parseJson(text) as AccountRecord);
+  const supply = parseJson(reader.get(stateKeys.supply)!) as SupplyRecord;
   found += pooled(supply);
   return { ok: found === supply.total, total: supply.total, found };
 }
@@ -33,7 +34,7 @@ export function imbalance(before: StateReader, after: Overlay): number {
 function difference<T>(before: StateReader, after: Overlay, key: string, amount: (record: T) => number): number {
   const old = before.get(key);
   const now = after.read<T>(key);
-  return (now === undefined ? 0 : amount(now)) - (old === undefined ? 0 : amount(JSON.parse(old) as T));
+  return (now === undefined ? 0 : amount(now)) - (old === undefined ? 0 : amount(parseJson(old) as T));
 }
 
 const held = ({ balance, stake }: AccountRecord) => balance + stake;

@@ -1,6 +1,7 @@
 // Evidence of a case, checked when it is filed: certificates, receipts and state proofs against this chain, commitments against their opening (agreement 9.3).
 import { sha256OfJson } from '../../../crypto/canonicalJson.js';
 import { verifyStateProof, type StateProof } from '../../../crypto/stateProof.js';
+import { parseJson } from '../../../crypto/parseJson.js';
 import { verifyCertificate } from '../../../receipts/certificates.js';
 import { faulty } from '../../../receipts/quorum.js';
 import type { BlockHeader, Certificate } from '../../../receipts/types.js';
@@ -73,7 +74,7 @@ function verified(state: Overlay, block: BlockContext, filing: Filing, evidence:
     case 'record': {
       const value = state.get(evidence.key);
       if (value === undefined) throw new Refusal('BadEvidence', `evidence.key: the ledger has no record ${evidence.key}`);
-      return `${evidence.key} with hash ${sha256OfJson(JSON.parse(value))} at height ${block.height}`;
+      return `${evidence.key} with hash ${sha256OfJson(parseJson(value))} at height ${block.height}`;
     }
     case 'testimony':
       return 'testimony';

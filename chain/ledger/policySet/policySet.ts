@@ -1,6 +1,7 @@
 // The versions of the policy set: immutable records of members by hash, put together from content-addressed specs (ADR 2).
 import { LRUCache } from 'lru-cache';
 import { sha256OfJson } from '../../../crypto/canonicalJson.js';
+import { parseJson } from '../../../crypto/parseJson.js';
 import type { PolicySet } from '../../../policy/types.js';
 import { stateKeys, VERDICT_WINDOW_MS, type PolicySetMember, type PolicySetPointer, type PolicySetRecord } from '../../types.js';
 import { assemblePolicySet } from '../../client/assemblePolicySet.js';
@@ -34,7 +35,7 @@ export function policySetAt(reader: StateReader, policyHeight: number): PolicySe
   if (text === undefined) return undefined;
   const known = sets.get(policyHeight);
   if (known?.text === text) return known.set;
-  const set = assemblePolicySet(JSON.parse(text) as PolicySetRecord, (hash) => specAt(reader, hash));
+  const set = assemblePolicySet(parseJson(text) as PolicySetRecord, (hash) => specAt(reader, hash));
   sets.set(policyHeight, { text, set });
   return set;
 }
@@ -43,7 +44,7 @@ export function policySetAt(reader: StateReader, policyHeight: number): PolicySe
 export function specAt<S extends object>(reader: StateReader, hash: string): S {
   const known = specs.get(hash);
   if (known) return known as S;
-  const spec = JSON.parse(mustHave(reader, stateKeys.object(hash))) as S;
+  const spec = parseJson(mustHave(reader, stateKeys.object(hash))) as S;
   specs.set(hash, spec);
   return spec;
 }

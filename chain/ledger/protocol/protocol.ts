@@ -1,4 +1,5 @@
 // Which version of the ledger's rules is in force: a vote lets it switch at a height, and who lacks the code stops there instead of forking (agreement 5.2, 5.3).
+import { parseJson } from '../../../crypto/parseJson.js';
 import { governanceKeys, type ProtocolRecord } from '../../governanceTypes.js';
 import type { Overlay, StateReader } from '../state.js';
 
@@ -8,7 +9,7 @@ const FIRST: ProtocolRecord = { version: 1, next: null };
 
 function recordOf(state: Pick<StateReader, 'get'>): ProtocolRecord {
   const text = state.get(governanceKeys.protocol);
-  return text === undefined ? FIRST : (JSON.parse(text) as ProtocolRecord);
+  return text === undefined ? FIRST : (parseJson(text) as ProtocolRecord);
 }
 
 /** The record of block 0; a genesis that names no version has none. */

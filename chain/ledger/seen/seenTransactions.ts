@@ -1,4 +1,5 @@
 // Which transactions were executed while they could be sent again: one record a block, kept for MAX_VALIDITY blocks, so that a state snapshot is complete.
+import { parseJson } from '../../../crypto/parseJson.js';
 import { MAX_VALIDITY, stateKeys } from '../../types.js';
 import type { Overlay, StateReader } from '../state.js';
 
@@ -13,7 +14,7 @@ export class SeenWindow {
   readonly #ids = new Set<string>();
 
   constructor(state?: StateReader) {
-    for (const [key, text] of state?.list(PREFIX) ?? []) this.add(Number(key.slice(PREFIX.length)), JSON.parse(text) as string[]);
+    for (const [key, text] of state?.list(PREFIX) ?? []) this.add(Number(key.slice(PREFIX.length)), parseJson(text) as string[]);
   }
 
   readonly isKnown: IsKnown = (id) => this.#ids.has(id);
@@ -38,7 +39,7 @@ export function knownIn(reader: StateReader): IsKnown {
 }
 
 export function* seenTransactions(reader: StateReader): Iterable<string> {
-  for (const [, text] of reader.list(PREFIX)) yield* JSON.parse(text) as string[];
+  for (const [, text] of reader.list(PREFIX)) yield* parseJson(text) as string[];
 }
 
 /** Records a block's transactions, and forgets those that can no longer be executed. */

@@ -1,4 +1,5 @@
 // The end of a cluster: notice, then stakes back to their owners and the pools to those who contributed, a bounded number at a time (agreement 11.1, 11.2).
+import { parseJson } from '../../../crypto/parseJson.js';
 import type { CaseRecord } from '../../courtTypes.js';
 import type { MeterRecord, TerminationRecord } from '../../economyTypes.js';
 import { stateKeys, type AccountRecord, type SupplyRecord } from '../../types.js';
@@ -81,7 +82,7 @@ function returnStakes(state: Overlay, block: BlockContext, from: number): number
   for (; part < PARTS && looked < BATCH; part++) {
     for (const [key, text] of state.list(ACCOUNTS + part.toString(16).padStart(2, '0'))) {
       looked += 1;
-      const { stake } = JSON.parse(text) as AccountRecord;
+      const { stake } = parseJson(text) as AccountRecord;
       if (stake > 0) found.push([key.slice(ACCOUNTS.length), stake]);
     }
   }

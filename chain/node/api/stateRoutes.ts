@@ -1,4 +1,5 @@
 // GET /v1/state, /v1/state-list, /v1/objects/{hash}: records of the ledger with proofs under the latest certified header.
+import { parseJson } from '../../../crypto/parseJson.js';
 import { LARGE_PAGE } from '../../inflow.js';
 import { stateKeys } from '../../types.js';
 import { ApiError } from './apiError.js';
@@ -77,7 +78,7 @@ export function stateRoutes(context: ApiContext, longReads: LongReads): Route[] 
       handle: ({ hash }) => {
         const value = store.get(stateKeys.object(hash as string));
         if (value === undefined) throw new ApiError('NotFound', `no object has the hash ${hash}`, 'hash');
-        return JSON.parse(value) as unknown;
+        return parseJson(value);
       },
     },
   ];

@@ -5,6 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { open, type Database, type Key, type RootDatabase } from 'lmdb';
 import { holdingExit } from '../../../api/safeExit.js';
 import { fromHex, utf8 } from '../../../crypto/encoding.js';
+import { parseJson } from '../../../crypto/parseJson.js';
 import { LogError, ReceiptLog } from '../../../receipts/log/receiptLog.js';
 import { EMPTY_HISTORY, historySteps, type HistoryRecord, type HistoryStep } from '../../../receipts/history.js';
 import { leafHashOfText } from '../../../receipts/merkle/treeHash.js';
@@ -251,7 +252,7 @@ export class BlockStore {
   }
   statement(place: TransactionPlace): Statement | undefined {
     const found = this.receipt(place);
-    return found && (JSON.parse(found.payload) as Statement);
+    return found && (parseJson(found.payload) as Statement);
   }
 
   get(key: string): string | undefined {

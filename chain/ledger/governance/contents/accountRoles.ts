@@ -1,4 +1,5 @@
 // What accounts may do, by vote: who joins later gets a role, and an account whose key is lost goes on under another key.
+import { parseJson } from '../../../../crypto/parseJson.js';
 import type { ProposalContent } from '../../../governanceTypes.js';
 import { stateKeys, type AccountRecord } from '../../../types.js';
 import { accountOf } from '../../accounts/money.js';
@@ -27,7 +28,7 @@ function isLastOperator(state: Overlay, accounts: readonly (string | undefined)[
   const isOperator = (record: AccountRecord | undefined) => record?.roles.includes('operator') ?? false;
   const keys = accounts.flatMap((account) => (account === undefined ? [] : [stateKeys.account(account)]));
   if (!keys.some((key) => isOperator(state.read(key)))) return false;
-  for (const [key, text] of state.list(stateKeys.account(''))) if (!keys.includes(key) && isOperator(JSON.parse(text) as AccountRecord)) return false;
+  for (const [key, text] of state.list(stateKeys.account(''))) if (!keys.includes(key) && isOperator(parseJson(text) as AccountRecord)) return false;
   return true;
 }
 

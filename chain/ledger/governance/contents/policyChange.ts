@@ -1,4 +1,5 @@
 // Policy changes by vote: each proposal carries the list of running workloads whose light it would change, computed by every validator (agreement 5.3, 7.2).
+import { parseJson } from '../../../../crypto/parseJson.js';
 import { boundsOf, costOfVerdicts } from '../../../../policy/costOnFacts.js';
 import { evaluate, pinnedTo } from '../../../../policy/evaluate.js';
 import type { Bounds } from '../../../../policy/expressionVariables.js';
@@ -101,7 +102,7 @@ function mustBeCheap(changes: readonly PolicyChange[], requests: readonly Admiss
 function runningPods(state: Overlay): SchedulingDecision[] {
   const running: SchedulingDecision[] = [];
   for (const [, text] of state.list(stateKeys.decision(''))) {
-    const decision = JSON.parse(text) as SchedulingDecision;
+    const decision = parseJson(text) as SchedulingDecision;
     if (decision.state !== 'Scheduled' && decision.state !== 'Running') continue;
     if (running.push(decision) > MAX_EVALUATED) throw new Refusal('LimitReached', `more than ${MAX_EVALUATED} pods run; change fewer policies of smaller clusters at once`);
   }
