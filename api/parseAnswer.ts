@@ -12,9 +12,9 @@ const [QUOTE, COMMA, COLON, BRACKET, BACKSLASH, BRACE, U] = [...'",:[\\{u'].map(
 export class TooManyValues extends SyntaxError {}
 
 /** Throws SyntaxError. A million values can also take a second: who has others waiting allows fewer. */
-export function parseAnswer(text: string, most = MOST_VALUES): unknown {
+export function parseAnswer(text: string, most = MOST_VALUES, parse: (text: string) => unknown = JSON.parse): unknown {
   if (text.length > most && costOf(text, most) > MOST_COMPARED) throw new SyntaxError(`it holds too many member names of more than ${LONG_NAME} characters`);
-  return JSON.parse(text);
+  return parse(text);
 }
 
 /** The same where no member name is the sender's to choose, and many can be sent. */

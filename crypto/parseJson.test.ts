@@ -1,4 +1,6 @@
 // JSON is read, and what is wrong with it is said, as by Node.js 20, whichever version runs this.
+import { spawnSync } from 'node:child_process';
+import path from 'node:path';
 import fc from 'fast-check';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { parseJson } from './parseJson.js';
@@ -45,4 +47,13 @@ it('reads whatever stands beside a name with an escape', () => {
 it('keeps __proto__ a member, the last of two of a name, and any depth, beside a name with an escape', () => {
   expect(Object.entries(parseJson('{"a":1,"__proto__":{"b":-0},"\\n":1e400,"\\u0061":2}') as object)).toEqual([['a', 2], ['__proto__', { b: -0 }], ['\n', Infinity]]);
   expect(parseJson(`${'['.repeat(100_000)}{"\\n":1}${']'.repeat(100_000)}`)).toHaveLength(1);
+});
+
+it('keeps names that are numbers beside a name with an escape, and takes little memory for them', () => {
+  expect(JSON.stringify(parseJson('{"\\n":0,"4294967294":1,"7":2,"07":3}'))).toBe('{"7":2,"4294967294":1,"\\n":0,"07":3}');
+  const program = String.raw`
+    const { parseJson } = await import(${JSON.stringify(path.resolve(import.meta.dirname, '../dist/crypto/parseJson.js'))});
+    console.log(parseJson('[' + '{"1023":0},'.repeat(25000) + '{"\\n":0}]').length);`;
+  const { status, stdout } = spawnSync(process.execPath, ['--max-old-space-size=64', '--input-type=module', '-e', program], { encoding: 'utf8', timeout: 15_000, env: {} });
+  expect({ status, stdout }).toEqual({ status: 0, stdout: '25001\n' });
 });

@@ -3,6 +3,7 @@
 const COLON = /^Expected ':' after property name in JSON at position (\d+)$/;
 /** The end of a member's name that has an escape, and some strings that only look so. */
 const ESCAPED_NAME = /\\.[^"\\]*"\s*:/;
+const LAST_INDEX = 2 ** 32 - 2;
 /** Characters on either side of what is unexpected. */
 const CONTEXT = 10;
 
@@ -50,6 +51,11 @@ function endOfToken(text: string, at: number): number {
 }
 
 function setMember(object: Record<string, unknown>, name: string, value: unknown): void {
+  // For a name such as "1023" V8 makes room for all numbers below, 12 KB for ten bytes of text; not in an object that has had a very large one.
+  if (name >= '0' && name < ':' && !Object.hasOwn(object, LAST_INDEX)) {
+    object[LAST_INDEX] = 0;
+    delete object[LAST_INDEX];
+  }
   if (name === '__proto__') Object.defineProperty(object, name, { value, writable: true, enumerable: true, configurable: true });
   else object[name] = value;
 }

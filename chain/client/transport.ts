@@ -5,6 +5,7 @@ import { parseUrl } from '../../api/parseUrl.js';
 import { http, refuseUpgrade } from '../../api/http.js';
 import { parseAnswer, parseMessage } from '../../api/parseAnswer.js';
 import { readBody } from '../../api/readBody.js';
+import { parseJson } from '../../crypto/parseJson.js';
 import { LARGE_BYTES, whenLate } from '../inflow.js';
 
 export type TransportErrorCode = 'BadEndpoint' | 'Unreachable' | 'TimedOut' | 'TooLarge' | 'BadAnswer' | 'Gone';
@@ -183,7 +184,7 @@ const readText = (response: IncomingMessage, most = MAX_ANSWER_BYTES): Promise<s
 
 function parse(text: string, path: string, most: AnswerSize | undefined): unknown {
   try {
-    return most ? parseMessage(text, most.values) : parseAnswer(text);
+    return most ? parseMessage(text, most.values) : parseAnswer(text, undefined, parseJson);
   } catch (cause) {
     throw new TransportError('BadAnswer', `${path.split('?')[0]} was answered with what is no JSON: ${(cause as Error).message.slice(0, 100)}`, { cause });
   }

@@ -104,7 +104,7 @@ export class EndpointBeats {
 
   async #read(): Promise<Map<string, ServiceEndpoint>> {
     const records = [...(await this.sources.onLedger())];
-    this.#micros = new Map(records.map(([id, { healthStatus, latencyMicros }]) => [id, healthStatus === 'Healthy' ? latencyMicros : undefined]));
+    for (const [id, { healthStatus, latencyMicros }] of records) if (healthStatus === 'Healthy' && !this.#micros.has(id)) this.#micros.set(id, latencyMicros);
     return new Map(records.map(([id, { healthStatus: _health, latencyMicros: _latency, lastHeartbeat: _heard, ...endpoint }]) => [id, endpoint]));
   }
 
