@@ -1,8 +1,7 @@
 // JSON is read, and what is wrong with it is said, as by Node.js 20, whichever version runs this.
-import { spawnSync } from 'node:child_process';
-import path from 'node:path';
 import fc from 'fast-check';
 import { expect, it, onTestFinished, vi } from 'vitest';
+import { importBuilt, runBuilt } from '../api/testing/runBuilt.js';
 import { parseJson } from './parseJson.js';
 
 it.each([
@@ -52,8 +51,8 @@ it('keeps __proto__ a member, the last of two of a name, and any depth, beside a
 it('keeps names that are numbers beside a name with an escape, and takes little memory for them', () => {
   expect(JSON.stringify(parseJson('{"\\n":0,"4294967294":1,"7":2,"07":3}'))).toBe('{"7":2,"4294967294":1,"\\n":0,"07":3}');
   const program = String.raw`
-    const { parseJson } = await import(${JSON.stringify(path.resolve(import.meta.dirname, '../dist/crypto/parseJson.js'))});
+    const { parseJson } = ${importBuilt('crypto/parseJson.js')};
     console.log(parseJson('[' + '{"1023":0},'.repeat(25000) + '{"\\n":0}]').length);`;
-  const { status, stdout } = spawnSync(process.execPath, ['--max-old-space-size=64', '--input-type=module', '-e', program], { encoding: 'utf8', timeout: 15_000, env: {} });
+  const { status, stdout } = runBuilt(program, ['--max-old-space-size=64']);
   expect({ status, stdout }).toEqual({ status: 0, stdout: '25001\n' });
 });

@@ -1,9 +1,8 @@
 // X25519 against RFC 7748, the portable implementation, and points of small order.
-import { spawnSync } from 'node:child_process';
-import path from 'node:path';
 import { x25519 as portable } from '@noble/curves/ed25519.js';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
+import { importBuilt, runBuilt } from '../api/testing/runBuilt.js';
 import { fromHex, toHex } from './encoding.js';
 import { generateX25519, X25519Secret } from './x25519.js';
 
@@ -39,10 +38,10 @@ it('makes keys that can be stored and read back', () => {
 it('makes a key though garbage is collected at the worst moment', () => {
   // Node sets the members of a JWK while it holds the key's lock.
   const program = `
-    const { generateX25519 } = await import(${JSON.stringify(path.resolve(import.meta.dirname, '../dist/crypto/x25519.js'))});
+    const { generateX25519 } = ${importBuilt('crypto/x25519.js')};
     Object.defineProperty(Object.prototype, 'crv', { set: () => gc() });
     generateX25519();`;
-  const { status, stderr } = spawnSync(process.execPath, ['--expose-gc', '--input-type=module', '-e', program], { encoding: 'utf8', timeout: 15_000 });
+  const { status, stderr } = runBuilt(program, ['--expose-gc']);
   expect({ status, stderr }).toEqual({ status: 0, stderr: '' });
 });
 

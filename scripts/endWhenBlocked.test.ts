@@ -1,14 +1,13 @@
 // The limit in real processes.
-import { spawnSync } from 'node:child_process';
-import path from 'node:path';
 import { expect, it } from 'vitest';
+import { importBuilt, runBuilt } from '../api/testing/runBuilt.js';
 
 function run(work: string) {
   const program = `
-    const { endWhenBlocked } = await import(${JSON.stringify(path.resolve(import.meta.dirname, '../dist/scripts/endWhenBlocked.js'))});
+    const { endWhenBlocked } = ${importBuilt('scripts/endWhenBlocked.js')};
     endWhenBlocked(1000)('the work');
     ${work}`;
-  const { status, signal, stderr } = spawnSync(process.execPath, ['--input-type=module', '-e', program], { encoding: 'utf8', timeout: 15_000 });
+  const { status, signal, stderr } = runBuilt(program);
   return { status, signal, stderr };
 }
 

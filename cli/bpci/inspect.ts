@@ -1,5 +1,6 @@
 // The commands that look at a running chain: status, validators, peers, block, tx, why-halted.
 import type { Command } from 'commander';
+import { predicateIn } from '../../receipts/predicateIn.js';
 import { fromBase64, fromUtf8 } from '../../crypto/encoding.js';
 import { verifyEnvelope } from '../../receipts/dsse.js';
 import { verifyCertificate } from '../../receipts/certificates.js';
@@ -111,7 +112,7 @@ async function setAt(from: string, { chainId, validatorSet }: Genesis, height: n
 function blockText({ header, certificate, transactions, statements }: FinalisedBlock, validatorSet: ValidatorSet, signers: readonly number[]): string {
   const names = signers.map((i) => validatorSet.validators[i]!.address);
   const operations = statements.map((statement, i) => {
-    const { receiptId, operationType, outcome, code } = (JSON.parse(statement) as { predicate: Record<string, string> }).predicate;
+    const { receiptId, operationType, outcome, code } = predicateIn(statement);
     return [i, operationType!, outcome!, code!, receiptId!];
   });
   const head = facts([

@@ -1,8 +1,8 @@
 // The block store gives back what was committed, whole blocks only, and says in one line what is wrong with its files.
-import { spawnSync } from 'node:child_process';
 import { copyFileSync, mkdirSync, readFileSync, truncateSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { importBuilt, runBuilt } from '../../../api/testing/runBuilt.js';
 import { sha256Hex } from '../../../crypto/hash.js';
 import { fromHex, toHex, utf8 } from '../../../crypto/encoding.js';
 import { rootFromInclusion } from '../../../receipts/merkle/inclusionProof.js';
@@ -33,15 +33,15 @@ async function filled(directory: string): Promise<BlockStore> {
 
 describe('BlockStore', () => {
   it('lets its process end while the thread that writes waits for what to write', () => {
-    const built = (file: string) => JSON.stringify(path.resolve(import.meta.dirname, '../../../dist', file));
     const program = `
-      const [{ BlockStore }, { safeExit }] = await Promise.all([import(${built('chain/node/storage/blockStore.js')}), import(${built('api/safeExit.js')})]);
+      const { BlockStore } = ${importBuilt('chain/node/storage/blockStore.js')};
+      const { safeExit } = ${importBuilt('api/safeExit.js')};
       const store = await BlockStore.open(${JSON.stringify(temporaryDirectory())}, ${JSON.stringify(genesis)});
       void store.commit({ block: ${JSON.stringify(testBlock(1, 2, MerkleFrontier.empty()))}, state: [] });
       await new Promise(setImmediate);
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 100);
       await safeExit(7);`;
-    const { status, stderr } = spawnSync(process.execPath, ['--input-type=module', '-e', program], { encoding: 'utf8', timeout: 15_000, killSignal: 'SIGKILL' });
+    const { status, stderr } = runBuilt(program);
     expect({ status, stderr }).toEqual({ status: 7, stderr: '' });
   });
 
