@@ -7,8 +7,9 @@ function run(work: string) {
     const { endWhenBlocked } = ${importBuilt('scripts/endWhenBlocked.js')};
     endWhenBlocked(1000)('the work');
     ${work}`;
-  const { status, signal, stderr } = runBuilt(program);
-  return { status, signal, stderr };
+  // `error` tells the test's own time limit from the one that is tested: both kill.
+  const { status, signal, stderr, error } = runBuilt(program);
+  return { status, signal, stderr, error };
 }
 
 it('kills a process that waits for ever without its event loop, and says where', () => {

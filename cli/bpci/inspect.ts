@@ -113,7 +113,7 @@ function blockText({ header, certificate, transactions, statements }: FinalisedB
   const names = signers.map((i) => validatorSet.validators[i]!.address);
   const operations = statements.map((statement, i) => {
     const { receiptId, operationType, outcome, code } = predicateIn(statement);
-    return [i, operationType!, outcome!, code!, receiptId!];
+    return [i, operationType, outcome, code, receiptId];
   });
   const head = facts([
     ['height', header.height],
