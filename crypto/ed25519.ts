@@ -1,6 +1,7 @@
-// Ed25519 (RFC 8032). Valid is what OpenSSL accepts, so that all validators agree on borderline signatures; libsodium only says so sooner (ADR 24).
+// Ed25519 (RFC 8032). Valid is what Node.js 20 accepts, on every later version and with libsodium too: all validators have to agree on borderline signatures (ADR 24).
 import { createPrivateKey, createPublicKey, generateKeyPairSync, sign, verify, type KeyObject } from 'node:crypto';
 import { LRUCache } from 'lru-cache';
+import { hasSmallOrder, verifySmallOrder } from './ed25519SmallOrder.js';
 import { fromHex, isHex, plainBytes, toHex } from './encoding.js';
 import { sodium } from './sodium.js';
 
@@ -38,13 +39,14 @@ export function signEd25519(privateKeyHex: string, message: Uint8Array): Uint8Ar
 /** False on anything that is not a valid signature, malformed keys included; never throws. */
 export function verifyEd25519(publicKeyHex: string, message: Uint8Array, signature: Uint8Array): boolean {
   if (!isWellFormed(publicKeyHex, signature)) return false;
-  // libsodium is the stricter one: it also refuses points of small order.
-  return sodium?.crypto_sign_verify_detached(signature, message, Buffer.from(publicKeyHex, 'hex')) === true || verify(null, message, publicKeyObject(publicKeyHex), signature);
+  if (hasSmallOrder(publicKeyHex, signature)) return verifySmallOrder(publicKeyHex, message, signature);
+  return sodium ? sodium.crypto_sign_verify_detached(signature, message, Buffer.from(publicKeyHex, 'hex')) : verify(null, message, publicKeyObject(publicKeyHex), signature);
 }
 
 /** The same on the thread pool, for when there may be thousands. */
 export function verifyEd25519Async(publicKeyHex: string, message: Uint8Array, signature: Uint8Array): Promise<boolean> {
   if (!isWellFormed(publicKeyHex, signature)) return Promise.resolve(false);
+  if (hasSmallOrder(publicKeyHex, signature)) return Promise.resolve(verifySmallOrder(publicKeyHex, message, signature));
   return new Promise((resolve) => {
     verify(null, message, publicKeyObject(publicKeyHex), signature, (error, ok) => resolve(error === null && ok));
   });

@@ -1,11 +1,23 @@
 // With libsodium and without, the same bytes and the same answers, also on the signatures that verifiers disagree about.
 import { createHash } from 'node:crypto';
+import type * as Crypto from 'node:crypto';
 import { ED25519_TORSION_SUBGROUP, ed25519 as portable } from '@noble/curves/ed25519.js';
 import { bytesToNumberLE, numberToBytesLE } from '@noble/curves/utils.js';
 import fc from 'fast-check';
 import { expect, it, vi } from 'vitest';
 import { concatBytes, fromHex, toHex } from './encoding.js';
 import { sodium } from './sodium.js';
+
+// Refuses points of small order, as Node.js 24.24 and 26.10 do, whichever runs this.
+vi.mock('node:crypto', async (original) => {
+  const real = await original<typeof Crypto>();
+  const isSmall = (point: Uint8Array) => portable.utils.isValidPublicKey(point, true) && portable.Point.fromBytes(point, true).isSmallOrder();
+  const verify = (...[algorithm, message, key, signature, done]: [null, Uint8Array, Crypto.KeyObject, Uint8Array, never]) => {
+    const isRefused = isSmall(key.export({ format: 'der', type: 'spki' }).subarray(-32)) || isSmall(signature.subarray(0, 32));
+    return real.verify(algorithm, message, key, isRefused ? new Uint8Array(64).fill(255) : signature, done);
+  };
+  return { ...real, verify };
+});
 
 const load = async () => ({ ...(await import('./ed25519.js')), ...(await import('./chachaPoly.js')) });
 const withIt = await load();
@@ -38,16 +50,25 @@ function* borderlineSignatures(message: Uint8Array): Iterable<{ key: Uint8Array;
   }
 }
 
-it('accepts no signature that OpenSSL refuses, and leaves those that it refuses to OpenSSL', () => {
-  const seen = new Set<string>();
-  for (const message of [Uint8Array.of(), Uint8Array.of(1), Uint8Array.of(2)]) {
-    for (const { key, signature } of borderlineSignatures(message)) {
-      const openssl = without.verifyEd25519(toHex(key), message, signature);
-      expect(withIt.verifyEd25519(toHex(key), message, signature)).toBe(openssl);
-      seen.add(`libsodium ${sodium!.crypto_sign_verify_detached(signature, message, key)}, OpenSSL ${openssl}`);
-    }
+const borderline = [Uint8Array.of(), Uint8Array.of(1), Uint8Array.of(2)].flatMap((message) => [...borderlineSignatures(message)].map((one) => ({ ...one, message })));
+
+it.each([
+  ['libsodium', withIt.verifyEd25519],
+  ['OpenSSL', without.verifyEd25519],
+  ['the thread pool', withIt.verifyEd25519Async],
+])('%s accepts the borderline signatures that node:crypto of Node.js 20.20.2 does, and no others', async (_, verify) => {
+  const answers = await Promise.all(borderline.map(({ key, message, signature }) => Promise.resolve(verify(toHex(key), message, signature))));
+  expect({ valid: answers.filter(Boolean).length, hash: createHash('sha256').update(answers.join()).digest('hex').slice(0, 16) }).toEqual({ valid: 134, hash: 'ba7214b44d75abe8' });
+});
+
+it('refuses a signature of small order that is another message’s, or whose key is no point', () => {
+  const ofSmallOrder = borderline.filter(({ key, message, signature }) => withIt.verifyEd25519(toHex(key), message, signature) && !sodium!.crypto_sign_verify_detached(signature, message, key));
+  const ofRealKeys = ofSmallOrder.filter(({ key }) => !Point.fromBytes(key, true).isSmallOrder());
+  expect(ofRealKeys).not.toEqual([]);
+  for (const { key, message, signature } of ofRealKeys) {
+    expect(withIt.verifyEd25519(toHex(key), Uint8Array.of(9), signature)).toBe(false);
+    expect(withIt.verifyEd25519('02'.padEnd(64, '0'), message, signature)).toBe(false);
   }
-  expect([...seen].toSorted()).toEqual(['libsodium false, OpenSSL false', 'libsodium false, OpenSSL true', 'libsodium true, OpenSSL true']);
 });
 
 it('signs as OpenSSL does, and refuses a signature with bytes after it', () => {

@@ -6,12 +6,12 @@ jobs:
   verify:
     runs-on: ubuntu-24.04
     timeout-minutes: 45
-    # The oldest that is supported for development, and the image's.
-    strategy: { matrix: { node: [20, 24] } }
+    # The oldest that is supported for development, the image's, and the newest: validators have to agree on all of them.
+    strategy: { matrix: { node: [20, 24, latest] } }
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
-        with: { node-version: '${{ matrix.node }}', cache: npm }
+        with: { node-version: '${{ matrix.node }}', check-latest: true, cache: npm }
       - uses: actions/setup-go@v5
         with: { go-version: '1.26' }
       - run: sudo apt-get update
