@@ -156,8 +156,7 @@ async function answered(asked: readonly Questions[], namespace: AdmissionFacts['
     const answers: Answer[] = [];
     const notices: Notice[] = [];
     for (const question of questions.values()) {
-      await slices.next();
-      const answer = answerTo({ ...question.first, namespace }, set, how);
+      const answer = await slices.run(() => answerTo({ ...question.first, namespace }, set, how));
       answers.push(answer);
       const senders = answer.tell.length > 0 ? sendersOf(question) : [];
       for (const told of answer.tell) for (const sender of senders) notices.push(noticeOf({ ...told, ...group, sender }));

@@ -55,10 +55,6 @@ export class Controller {
     metrics.watchQueue(reconciler.name, () => queue.length);
   }
 
-  get name(): string {
-    return this.reconciler.name;
-  }
-
   start(): void {
     this.#workers = Array.from({ length: this.options.workers }, () => this.#work());
   }
@@ -71,8 +67,7 @@ export class Controller {
 
   async #work(): Promise<void> {
     for (let key = await this.queue.take(); key !== undefined; key = await this.queue.take()) {
-      await this.#slices.next();
-      await this.#pass(key);
+      await this.#slices.run(() => this.#pass(key));
       this.queue.done(key);
     }
   }

@@ -14,6 +14,6 @@ it.each([1, 256])('lets timers run between the passes of %i workers that await n
   for (let key = 0; key < 1_000; key++) controller.queue.add(String(key));
   controller.start();
   await expect.poll(() => done.length, { timeout: 10_000 }).toBe(1_001);
-  expect(done.indexOf('timer')).toBeLessThan(500);
+  expect(done.indexOf('timer')).toBeLessThan(200);
   await controller.stop();
 });

@@ -7,9 +7,10 @@ export class TimeSlices {
   /** The present slice, which is over when the event loop has turned. */
   #slice: { endsAt: number; over: Promise<void> } | undefined;
 
-  /** To be awaited before each piece of work: at once while this turn of the event loop has time left, else in a later one. */
-  async next(): Promise<void> {
+  /** Begins it at once while this turn of the event loop has time left, else in a later one. Were it begun after an await, all workers would have found time left. */
+  async run<T>(work: () => T | Promise<T>): Promise<T> {
     while (this.#slice && performance.now() > this.#slice.endsAt) await this.#slice.over;
     this.#slice ??= { endsAt: performance.now() + SLICE_MS, over: setImmediate().then(() => (this.#slice = undefined)) };
+    return work();
   }
 }
