@@ -1,7 +1,8 @@
 // Proposals and Disputes between Kubernetes and the ledger: carried once, in order, by an operator that signs nothing; their status is the chain's.
-import { beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it, vi } from 'vitest';
 import type { Dispute, Proposal } from '../../api/index.js';
 import { sample } from '../../api/testing/samples.js';
+import { ChainError } from '../../chain/client/chainError.js';
 import { caseIdOf, caseOf } from '../../chain/client/disputeObject.js';
 import { signInstruction } from '../../chain/client/instructions.js';
 import { contentOf, proposalIdOf } from '../../chain/client/proposalObject.js';
@@ -38,7 +39,7 @@ async function pass<R extends Instructed, T>(kind: ResourceKind<R, SeenInstructe
   const outcome = await carryOut(hands, RESOURCES[object.kind], object, plan.steps, async () => undefined);
   const seen = await gather();
   const { conditions, ...status } = kind.status(seen, object.status ?? {});
-  return { sent: outcome.results.map(({ code }) => code), why: plan.why, status, conditions: conditions.map(({ type, status: value, reason }) => `${type}=${value}/${reason}`), seen };
+  return { sent: outcome.results.map(({ code }) => code), refused: outcome.refused, why: plan.why, status, conditions: conditions.map(({ type, status: value, reason }) => `${type}=${value}/${reason}`), seen };
 }
 
 describe('a Proposal', () => {
@@ -135,6 +136,22 @@ describe('a Dispute', () => {
 
     object.spec.filings.push({ ...object.spec.filings[0]!, evidence: { type: 'testimony', text: 'signed before the appeal' } });
     expect(await pass(kind(), object)).toMatchObject({ sent: [], conditions: ['Accepted=False/FilingNotTaken', 'Ready=False/Evidence'] });
+  });
+
+  it('takes the filings of others behind one that the validators take for no block', async () => {
+    const { chainId, object, caseId } = signedDispute();
+    await pass(kind(), object);
+    object.spec.filings = ['processor', 'bank'].map((by, index) => {
+      const evidence = { type: 'testimony' as const, text: by };
+      const { signer: account, serial, signature } = signInstruction(chainId, { type: 'case.evidence', payload: { caseId, evidence }, serial: 2 + index }, keyOf(by));
+      return { account, evidence, serial, signature };
+    });
+    const refuse = (code: string) => vi.spyOn(client, 'submit').mockRejectedValueOnce(new ChainError('Refused', code, { refusal: { code, message: 'why' } }));
+    refuse('MempoolFull');
+    await expect(pass(kind(), object)).rejects.toThrow('MempoolFull');
+    refuse('Malformed');
+    expect(await pass(kind(), object)).toMatchObject({ sent: ['Filed'], refused: { code: 'Malformed', reason: 'why' } });
+    expect(ledger.case(caseId).evidence.at(-1)).toMatchObject({ by: keyOf('bank').publicKey });
   });
 
   it('says that an appeal is lost which came before the decision, until another is taken', async () => {

@@ -1,5 +1,7 @@
 // Carries out a plan: transactions to the chain, finalizers and children to Kubernetes; stops at the first refusal.
 import type { ObjectMeta } from '../../api/objectMeta.js';
+import type { ChainError } from '../../chain/client/chainError.js';
+import { isRefusedForGood } from '../../chain/client/refusals.js';
 import type { ChainWriter } from '../ledger/chainWriter.js';
 import { addFinalizer, dropFinalizer } from '../runtime/finalizers.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
@@ -7,7 +9,7 @@ import { isKubeError, KubeError } from '../../kube/kubeError.js';
 import { RESOURCES, type KubeObject, type ResourceType } from '../../kube/kubeObject.js';
 import { serverSideApply } from '../../kube/serverSideApply.js';
 import { actionOf } from './childDeed.js';
-import type { ChildStep, Outcome, Step } from './plan.js';
+import type { ChildStep, Outcome, Step, TransactionStep } from './plan.js';
 import { hasOthersTemplate, replaceTemplate } from './wholeTemplate.js';
 
 export interface Hands {
@@ -65,15 +67,24 @@ async function applyChild({ api }: Hands, resource: ResourceType, object: KubeOb
   }
 }
 
+async function send({ chain }: Hands, { type, payload, alone }: TransactionStep, outcome: Outcome): Promise<void> {
+  try {
+    const result = await chain.send(type, payload);
+    outcome.results.push(result);
+    if (result.outcome === 'refused' || result.outcome === 'failed') outcome.refused = result;
+    else if (!NO_CHANGE.includes(result.code)) outcome.actions.push(`${type}: ${result.code} at height ${result.height}`);
+  } catch (error) {
+    // Whoever signed it may have made it so that no block takes it, to keep the others' out.
+    const refusal = alone && isRefusedForGood(error) ? (error as ChainError).details.refusal : undefined;
+    if (!refusal) throw error;
+    outcome.refused = { code: refusal.code, reason: refusal.message };
+  }
+}
+
 async function carryOutStep(hands: Hands, step: Step, resource: ResourceType, object: KubeObject, outcome: Outcome): Promise<void> {
   switch (step.do) {
-    case 'transaction': {
-      const result = await hands.chain.send(step.type, step.payload);
-      outcome.results.push(result);
-      if (result.outcome === 'refused' || result.outcome === 'failed') outcome.refused = result;
-      else if (!NO_CHANGE.includes(result.code)) outcome.actions.push(`${step.type}: ${result.code} at height ${result.height}`);
-      return;
-    }
+    case 'transaction':
+      return send(hands, step, outcome);
     case 'addFinalizer':
       await addFinalizer(hands.api, resource, object);
       outcome.actions.push('added the finalizer');

@@ -39,7 +39,8 @@ export interface Outcome {
   actions: string[];
   /** The ledger's answers, in order; the last may be a refusal. */
   results: FinalisedResult[];
-  refused: FinalisedResult | undefined;
+  /** Without a height where the validators took it for no block. */
+  refused: FinalisedResult | Pick<FinalisedResult, 'code' | 'reason'> | undefined;
   /** Children as they are after being applied, by uid. */
   applied: KubeObject[];
   /** The object is gone. */

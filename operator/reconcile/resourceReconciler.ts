@@ -266,7 +266,7 @@ export class ResourceReconciler<R extends Resource, Seen> implements Reconciler 
             {
               type: 'Warning' as const,
               reason: refused.code,
-              note: `${refused.reason} (receipt ${refused.transactionId}, height ${refused.height})`,
+              note: 'height' in refused ? `${refused.reason} (receipt ${refused.transactionId}, height ${refused.height})` : refused.reason,
               action: 'Reconcile',
             },
           ]
