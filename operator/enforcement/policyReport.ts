@@ -34,10 +34,10 @@ const SOURCE = 'enc-operator';
 const MAX_RESULTS = 100;
 
 const MAX_NAME = 253;
-/** Of a name that leaves no room for the rest, the uid tells whose report it is: cut names may be the same, or end as none may. */
+/** Of a name that leaves no room for the rest, the uid tells whose report it is: cut names may be the same, or end as none may. The dot keeps it apart from that of a pod named as the uid. */
 function reportName({ kind, name, uid }: Subject): string {
   const whole = `enc-${kind}-${name}`.toLowerCase();
-  return whole.length <= MAX_NAME ? whole : `enc-${kind}-${uid}`.toLowerCase();
+  return whole.length <= MAX_NAME ? whole : `enc-${kind}.${uid}`.toLowerCase();
 }
 
 function failures({ pod, judgement: { verdict, remedy, because }, action }: Judged): PolicyReport['results'] {

@@ -1,5 +1,5 @@
 // What a Workload's report says when nothing of it runs any more.
-import { expect, it, vi } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import type { Workload } from '../../api/index.js';
 import { LABELS } from '../../api/labels.js';
 import { aPolicySet, euOnly, NOON, someFacts } from '../../policy/testing/builders.js';
@@ -49,6 +49,17 @@ it('is written again, at once and a minute later, after a write whose answer was
   expect(await reconciler.reconcile(KEY)).toMatchObject({ againMs: 60_000 });
   await reconciler.reconcile(KEY);
   expect(failures()).toEqual([2, 2, 2]);
+});
+
+it('is written again every ten minutes while it has failures, for somebody may have deleted it', async () => {
+  const clock = vi.spyOn(performance, 'now').mockReturnValue(0);
+  onTestFinished(() => clock.mockRestore());
+  const { reconciler, failures, running } = violating();
+  const againAt = async (minute: number) => (clock.mockReturnValue(minute * 60_000), (await reconciler.reconcile(KEY)).againMs);
+  expect([await againAt(0), await againAt(9), await againAt(10)]).toEqual([600_000, 60_000, 600_000]);
+  running.setJudged('p', { pod: 'shop-1', judgement: judge(aPolicySet({ policies: [] }), { facts: someFacts({ data: { ...someFacts().data!, destinationRegions: ['EU'] } }), region: 'EU', time: NOON }) });
+  expect([await againAt(11), await againAt(60)]).toEqual([undefined, undefined]);
+  expect(failures()).toEqual([2, 2, 0]);
 });
 
 it('is made anew, as its pods’, when a Workload is being deleted whose pods have something to report', async () => {

@@ -1,4 +1,4 @@
-// Writes the PolicyReport of one Workload, or of a controller or pod without one, when what policy says of it has changed, and only then. Keys are subjects.
+// Writes the PolicyReport of one Workload, or of a controller or pod without one, when what policy says of it has changed, and now and then while that is a failure. Keys are subjects.
 import { boundedCache } from '../../api/boundedCache.js';
 import type { Workload } from '../../api/index.js';
 import { API_VERSION } from '../../api/labels.js';
@@ -22,6 +22,10 @@ const madeAt = ({ metadata: { creationTimestamp = '' } }: Pod): number => Date.p
 const MOST_OWNERS = 8;
 /** The API server gives a request up after so long. */
 const LATE_MS = 60_000;
+/** Reports are not watched, and may be all that tells of a violation. To write the same again changes nothing in etcd. */
+const REWRITE_MS = 600_000;
+
+const again = (againMs: number) => (Number.isFinite(againMs) ? { againMs } : {});
 
 /** Not by the controller, which a pod may have made up: the report would be collected as garbage. The oldest, for these change least. */
 function ownedByPods(pods: readonly Pod[]): Subject {
@@ -37,7 +41,7 @@ export class ReportReconciler implements Reconciler {
   readonly name = 'PolicyReport';
   /** Whole seconds, as objects' times are. */
   readonly #began = Math.floor(Date.now() / 1_000) * 1_000;
-  readonly #written = new Map<string, { hash: string; subject: Subject }>();
+  readonly #written = new Map<string, { hash: string; subject: Subject; holdsUntil: number }>();
   /** Those but Workloads of which there is nothing to report, and no report. */
   readonly #without = new Set<string>();
   readonly #doubted = boundedCache<true>(10_000, { ttl: LATE_MS });
@@ -59,22 +63,30 @@ export class ReportReconciler implements Reconciler {
     if (isClean && this.#hasNone(key, subject, pods)) return { quiet: NO_REPORT };
     const report = policyReport(subject, judged);
     const hash = hashOfJson([report, endingOwners(subject, pods)]);
-    if (this.#written.get(key)?.hash === hash) return { quiet: 'the report says so already' };
-    if (await this.#write(report, isClean).catch((error: unknown) => this.#failed(key, subject, error))) return this.#wrote(key, subject, hash);
+    const holdsMs = this.#holdsMs(key, hash);
+    if (holdsMs > 0) return { quiet: 'the report says so already', ...again(holdsMs) };
+    if (await this.#write(report, isClean).catch((error: unknown) => this.#failed(key, subject, error))) return this.#wrote(key, subject, hash, report);
     if (isClean) this.#without.add(key);
     return { quiet: isClean ? NO_REPORT : 'PolicyReports are not defined here: apply config/crds' };
   }
 
-  #wrote(key: string, subject: Subject, hash: string): PassResult {
+  /** For how much longer the report is taken to have this hash. */
+  #holdsMs(key: string, hash: string): number {
+    const written = this.#written.get(key);
+    return written?.hash === hash ? written.holdsUntil - performance.now() : 0;
+  }
+
+  #wrote(key: string, subject: Subject, hash: string, { summary }: PolicyReport): PassResult {
     const mayBeOvertaken = this.#doubted.has(key);
-    this.#written.set(key, { hash: mayBeOvertaken ? '' : hash, subject });
-    return { quiet: 'the report was written', ...(mayBeOvertaken ? { againMs: LATE_MS } : {}) };
+    const holdsMs = summary.fail + summary.warn > 0 ? REWRITE_MS : Infinity;
+    this.#written.set(key, { hash: mayBeOvertaken ? '' : hash, subject, holdsUntil: performance.now() + holdsMs });
+    return { quiet: 'the report was written', ...again(mayBeOvertaken ? LATE_MS : holdsMs) };
   }
 
   /** It may have been written all the same, or may yet. */
   #failed(key: string, subject: Subject, error: unknown): never {
     if (isDeclined(error)) throw error;
-    this.#written.set(key, { hash: '', subject });
+    this.#written.set(key, { hash: '', subject, holdsUntil: 0 });
     this.#doubted.set(key, true);
     throw error;
   }
