@@ -35,13 +35,13 @@ export function offenceIn(state: StateReader, { chainId, height }: { chainId: st
 
 const EVIDENCE = 'evidence is a transaction of this chain with a verdict that replay contradicts, or with a forged attestation';
 
-/** Verdicts of others than webhooks are refused whatever they say; to replay them is work that anybody could make up. */
-const mayJudge = (state: StateReader, account: string, protocol: number) =>
-  protocol < 2 || (recordAt<AccountRecord>(state, stateKeys.account(account))?.roles ?? []).includes('webhook');
+/** Of a sender without that role, it is refused whatever it says: anybody could make up such offences, and the work of replaying them. */
+const hasRoleFor = (state: StateReader, { type, sender }: SignedTransaction['body']) =>
+  (recordAt<AccountRecord>(state, stateKeys.account(sender))?.roles ?? []).includes(type === 'node.commit' ? 'node-operator' : 'webhook');
 
 function faultOf(state: StateReader, { transaction }: ReadTransaction, protocol: number): Pick<FoundOffence, 'subject' | 'offence' | 'what'> | undefined {
   const { body } = transaction as SignedTransaction;
-  if ((body.type === 'admission.verdict' || body.type === 'flow.decision') && !mayJudge(state, body.sender, protocol)) return undefined;
+  if (protocol >= 2 && !hasRoleFor(state, body)) return undefined;
   switch (body.type) {
     case 'admission.verdict': {
       const { facts, verdict } = body.payload as Payloads['admission.verdict'];

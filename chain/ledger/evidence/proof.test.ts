@@ -71,6 +71,12 @@ describe('a signed transaction', () => {
     expect(prove(falseVerdict())).toMatchObject({ outcome: 'applied', code: 'EvidenceRecorded' });
   });
 
+  it.each([[1, 'EvidenceRecorded'], [2, 'NotConflicting']])('with a forged attestation, by a key that may commit no node, is by version %i %s', (protocol, code) => {
+    chain = new GovernedChain(governedGenesis({ protocol }));
+    const by = (signer: string) => prove(chain.sign(signer, 'node.commit', { ...nodeCommit('eu-1'), attestationProof: quote({ signed: false }) })).code;
+    expect([by('throwaway'), by('node-operator')]).toEqual([code, 'EvidenceRecorded']);
+  });
+
   it('with a forged attestation is resource fraud: 10 % (4.3), of the node where it is the sender’s', () => {
     const commit = (name: string, proof: TpmQuote) => chain.sign('node-operator', 'node.commit', { ...nodeCommit(name), attestationProof: proof });
     const own = prove(commit('eu-1', quote({ signed: false })));
