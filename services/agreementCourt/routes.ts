@@ -39,6 +39,8 @@ export interface CourtRoute {
 
 const HASH = /^[0-9a-f]{64}$/;
 const MAX_LISTED = 1_000;
+/** As lists are: deadlines run by what is read here, and one validator may lag. */
+const LATEST = { confirm: 'always' } as const;
 
 function hashOf(path: Record<string, string>, name: string): string {
   const value = path[name] ?? '';
@@ -59,13 +61,13 @@ export function courtRoutes(context: CourtContext): CourtRoute[] {
 
   async function agreementAt(path: Record<string, string>): Promise<AgreementRecord> {
     const hash = hashOf(path, 'hash');
-    const { value } = await client.getState<AgreementRecord>(stateKeys.agreement(hash));
+    const { value } = await client.getState<AgreementRecord>(stateKeys.agreement(hash), LATEST);
     if (!value) throw new CourtError('NotFound', `no agreement with hash ${hash} was deployed`, 'hash');
     return value;
   }
   async function caseAt(path: Record<string, string>): Promise<CaseRecord> {
     const id = hashOf(path, 'id');
-    const { value } = await client.getState<CaseRecord>(stateKeys.case(id));
+    const { value } = await client.getState<CaseRecord>(stateKeys.case(id), LATEST);
     if (!value) throw new CourtError('NotFound', `there is no case ${id}`, 'id');
     return value;
   }
@@ -84,7 +86,7 @@ export function courtRoutes(context: CourtContext): CourtRoute[] {
   };
 
   return [
-    { method: 'get', path: '/v1/status', summary: 'The court and the head it has verified', handle: () => ({ jurisdiction, arbitrationThreshold, legalFrameworkVersion, chainId: client.head().chainId, height: client.head().height }) },
+    { method: 'get', path: '/v1/status', summary: 'The court as it was started, and the head it has verified', handle: () => ({ jurisdiction, arbitrationThreshold, legalFrameworkVersion, chainId: client.head().chainId, height: client.head().height }) },
     { method: 'get', path: '/v1/agreements', summary: 'Agreements ever deployed, each proved', handle: async () => (await list<AgreementRecord>('agreement/')).toSorted((a, b) => b.value.height - a.value.height).slice(0, MAX_LISTED).map(({ key, value }) => ({ hash: key.slice('agreement/'.length), ...value })) },
     { method: 'get', path: '/v1/agreements/{hash}', summary: 'One agreement by the hash its parties signed', handle: ({ path }) => agreementAt(path) },
     { method: 'post', path: '/v1/agreements', summary: 'Deploys an agreement: a signed agreement.deploy transaction', status: 202, handle: send('agreement.deploy', ofThisCourt) },

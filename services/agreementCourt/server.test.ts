@@ -50,6 +50,13 @@ async function ask(method: string, path: string, body?: unknown): Promise<{ stat
 const signed = (type: string, payload: unknown = {}) => ({ transaction: JSON.stringify({ body: { type, payload }, signature: '' }) });
 
 describe('reading', () => {
+  it.each([`/v1/cases/${ID}`, `/v1/agreements/${ID}`])('goes by no single validator for %s', async (path) => {
+    const getState = vi.spyOn(context.client, 'getState');
+    await ask('GET', path);
+    expect(getState.mock.lastCall?.[1]).toEqual({ confirm: 'always' });
+    getState.mockRestore();
+  });
+
   it('makes no list for each of a thousand requests in one packet', async () => expect(await askAhead(server, '/v1/cases')).toBeLessThan(2));
 
   it.each<[string, unknown]>([
