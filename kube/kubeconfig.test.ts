@@ -1,9 +1,12 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import http from 'node:http';
+import https from 'node:https';
 import type { AddressInfo } from 'node:net';
 import os from 'node:os';
 import path from 'node:path';
+import type { TLSSocket } from 'node:tls';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { makeAuthority, makeServing } from '../webhooks/tls/selfMade.js';
 import { HttpsKubeApi } from './kubeApi.js';
 import { readKubeconfig } from './kubeconfig.js';
 
@@ -53,6 +56,18 @@ describe('a kubeconfig', () => {
     const access = readKubeconfig(text({}, { exec }), folder);
     for (let i = 0; i < 2; i++) expect(await access.options()).toMatchObject({ headers: { Authorization: 'Bearer of the plugin' } });
     expect(readFileSync(path.join(folder, 'runs'), 'utf8')).toBe('run\n');
+  });
+
+  it('may name an address as the server’s name, for which its certificate has to be', async () => {
+    const authority = await makeAuthority(new Date());
+    const { certificate: cert, key } = await makeServing(authority, '10.96.0.1', new Date());
+    const server = https.createServer({ cert, key }, ({ socket }, answer) => answer.end(JSON.stringify({ sent: (socket as TLSSocket).servername })));
+    await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+    const cluster = { server: `https://127.0.0.1:${(server.address() as AddressInfo).port}`, 'certificate-authority-data': base64(authority.certificate) };
+    const [right, wrong] = ['10.96.0.1', '10.96.0.2'].map((name) => new HttpsKubeApi(readKubeconfig(text({ ...cluster, 'tls-server-name': name }), folder)));
+    expect(await right!.get('/api')).toEqual({ sent: false });
+    await expect(wrong!.get('/api')).rejects.toThrow('10.96.0.2');
+    for (const one of [right!, wrong!, server]) one.close();
   });
 
   it('may name a proxy, through which the API server is asked then', async () => {

@@ -2,7 +2,9 @@
 import { readFile } from 'node:fs/promises';
 import type { RequestOptions } from 'node:https';
 import { createRequire } from 'node:module';
+import { isIP } from 'node:net';
 import path from 'node:path';
+import { checkServerIdentity } from 'node:tls';
 import { having } from '../api/only.js';
 import type { KubeConfig } from '@kubernetes/client-node';
 import type * as Yaml from 'yaml';
@@ -52,8 +54,14 @@ export function readKubeconfig(text: string, folder: string): KubeconfigAccess {
   return {
     server: cluster.server,
     namespace: context.namespace ?? 'default',
-    options: () => (readable ? credentials(cluster, user, folder) : credentialsOf((library ??= loadLibrary(text, folder)), cluster)),
+    options: async () => withoutAddressAsName(await (readable ? credentials(cluster, user, folder) : credentialsOf((library ??= loadLibrary(text, folder)), cluster))),
   };
+}
+
+/** `tls-server-name` may be an IP address, for which the certificate has to be. It is no name to send (RFC 6066, section 3), and Node.js 26 throws on it. */
+function withoutAddressAsName(options: RequestOptions): RequestOptions {
+  const { servername = '' } = options;
+  return isIP(servername) === 0 ? options : { ...options, servername: '', checkServerIdentity: (_, certificate) => checkServerIdentity(servername, certificate) };
 }
 
 /** To kubectl, a member that is left empty is none. */
