@@ -15,6 +15,7 @@ describe('setCondition', () => {
       lastTransitionTime: 't1',
     });
   });
+  it('cuts a message to what a status takes', () => expect(setCondition([], { ...ready, message: 'x'.repeat(40_000) }, 1, 't1')[0]!.message).toBe(`${'x'.repeat(32_767)}…`));
   it('moves it when the status changes, and leaves others alone', () => {
     const two = setCondition(first, { ...ready, type: 'Accepted' }, 1, 't2');
     const changed = setCondition(two, { ...ready, status: 'False', reason: 'Refused' }, 1, 't3');

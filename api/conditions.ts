@@ -7,6 +7,9 @@ export type ConditionInput = Pick<Condition, 'type' | 'status' | 'reason' | 'mes
 export const STALLED = 'Stalled';
 export const stalled = (why: Pick<Condition, 'reason' | 'message'>): ConditionInput[] => [{ type: 'Ready', status: 'False', ...why }, { type: STALLED, status: 'True', ...why }];
 
+/** Of metav1.Condition; with a longer one the API server refuses the whole status. */
+const MAX_MESSAGE = 32_768;
+
 export const setConditions = (conditions: readonly Condition[], wanted: readonly ConditionInput[], generation: number | undefined, now: string): Condition[] =>
   wanted.reduce((all, one) => setCondition(all, one, generation, now), [...conditions]);
 
@@ -25,7 +28,7 @@ export function setCondition(
     ...(generation === undefined ? {} : { observedGeneration: generation }),
     lastTransitionTime: old?.status === wanted.status ? old.lastTransitionTime : now,
     reason: wanted.reason,
-    message: wanted.message,
+    message: wanted.message.length <= MAX_MESSAGE ? wanted.message : `${wanted.message.slice(0, MAX_MESSAGE - 1).replace(/[\ud800-\udbff]$/, '')}…`,
   };
   if (!old) return [...present, next];
   const same =
