@@ -147,10 +147,12 @@ describe('a Dispute', () => {
       return { account, evidence, serial, signature };
     });
     const refuse = (code: string) => vi.spyOn(client, 'submit').mockRejectedValueOnce(new ChainError('Refused', code, { refusal: { code, message: 'why' } }));
-    refuse('MempoolFull');
-    await expect(pass(kind(), object)).rejects.toThrow('MempoolFull');
+    for (const ofTheOperator of ['MempoolFull', 'InsufficientFunds']) {
+      refuse(ofTheOperator);
+      await expect(pass(kind(), object)).rejects.toThrow(ofTheOperator);
+    }
     refuse('Malformed');
-    expect(await pass(kind(), object)).toMatchObject({ sent: ['Filed'], refused: { code: 'Malformed', reason: 'why' } });
+    expect(await pass(kind(), object)).toMatchObject({ sent: ['Filed'], refused: { code: 'Malformed', reason: `case.evidence of ${keyOf('processor').publicKey} with serial 2: why` } });
     expect(ledger.case(caseId).evidence.at(-1)).toMatchObject({ by: keyOf('bank').publicKey });
   });
 

@@ -1,7 +1,6 @@
 // Carries out a plan: transactions to the chain, finalizers and children to Kubernetes; stops at the first refusal.
 import type { ObjectMeta } from '../../api/objectMeta.js';
-import type { ChainError } from '../../chain/client/chainError.js';
-import { isRefusedForGood } from '../../chain/client/refusals.js';
+import { ChainError, reasonCodeOf } from '../../chain/client/chainError.js';
 import type { ChainWriter } from '../ledger/chainWriter.js';
 import { addFinalizer, dropFinalizer } from '../runtime/finalizers.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
@@ -20,6 +19,9 @@ export interface Hands {
 
 /** The results of these say that nothing had to be changed. */
 const NO_CHANGE: readonly string[] = ['Unchanged', 'Absent'];
+
+/** Other refusals before a block are about the operator, or pass. */
+const OF_ITS_FORM: readonly string[] = ['Malformed', 'TooLarge', 'TooNew'];
 
 async function remove({ api }: Hands, { path }: ResourceType, { metadata: { name, namespace, uid } }: KubeObject): Promise<void> {
   try {
@@ -67,7 +69,8 @@ async function applyChild({ api }: Hands, resource: ResourceType, object: KubeOb
   }
 }
 
-async function send({ chain }: Hands, { type, payload, alone }: TransactionStep, outcome: Outcome): Promise<void> {
+async function send({ chain }: Hands, step: TransactionStep, outcome: Outcome): Promise<void> {
+  const { type, payload } = step;
   try {
     const result = await chain.send(type, payload);
     outcome.results.push(result);
@@ -75,9 +78,9 @@ async function send({ chain }: Hands, { type, payload, alone }: TransactionStep,
     else if (!NO_CHANGE.includes(result.code)) outcome.actions.push(`${type}: ${result.code} at height ${result.height}`);
   } catch (error) {
     // Whoever signed it may have made it so that no block takes it, to keep the others' out.
-    const refusal = alone && isRefusedForGood(error) ? (error as ChainError).details.refusal : undefined;
-    if (!refusal) throw error;
-    outcome.refused = { code: refusal.code, reason: refusal.message };
+    if (step.type !== 'instruction.carry' || !(error instanceof ChainError) || !OF_ITS_FORM.includes(reasonCodeOf(error))) throw error;
+    const { type: signed, signer, serial } = step.payload;
+    outcome.refused = { code: reasonCodeOf(error), reason: `${signed} of ${signer} with serial ${serial}: ${error.details.refusal?.message}` };
   }
 }
 
