@@ -2,11 +2,12 @@
 SHELL := /bin/bash
 .SHELLFLAGS := -euo pipefail -c
 .DEFAULT_GOAL := help
-.PHONY: help up down story resolver test test-unit test-integration test-e2e lint verify generate sim model bench bench-consensus bench-consensus-growth bench-ledger bench-admission bench-policy bench-scan bench-scheduling bench-receipts bench-faults bench-idle soak clean build image e2e lint-chart audit fuzz
+.PHONY: help up down story resolver test test-unit test-ledger test-integration test-e2e lint verify generate sim model bench bench-consensus bench-consensus-growth bench-ledger bench-admission bench-policy bench-scan bench-scheduling bench-receipts bench-faults bench-idle soak clean build image e2e lint-chart audit fuzz
 
 INSTALLED := node_modules/.package-lock.json
 VALIDATORS ?= 4
 SEEDS ?= 5000
+NODE ?= node
 OUT ?= mainnet-image.tar
 
 help: ## list the commands
@@ -36,6 +37,9 @@ test: test-unit test-integration test-e2e ## unit, property, integration and end
 
 test-unit: build ## unit and property tests
 	npx vitest run --project 'unit*'
+
+test-ledger: build ## the unit tests of what all validators have to compute alike, with any Node.js: make test-ledger NODE=/opt/node/bin/node
+	$(NODE) node_modules/vitest/vitest.mjs run --project 'unit*' crypto/ receipts/ policy/ chain/ledger/
 
 test-integration: build ## tests against a real API server and real processes
 	node dist/e2e/cluster/main.js build --only integration
