@@ -1,19 +1,17 @@
 // The parties' signatures under an agreement: made with a party's key, and checked one by one (the plan: AgreementDeployment; agreement 12.1).
-import { AGREEMENT_SIGNATURE_DOMAIN, agreementSubject, missingSignatures } from '../../api/agreementSubject.js';
+import { missingSignatures } from '../../api/agreementSubject.js';
 import type { FieldError } from '../../api/fieldError.js';
 import type { AgreementSpec } from '../../api/index.js';
-import { canonicalJson, CanonicalJsonError, sha256OfJson } from '../../crypto/canonicalJson.js';
+import { canonicalJson, CanonicalJsonError } from '../../crypto/canonicalJson.js';
 import { signEd25519, verifyEd25519 } from '../../crypto/ed25519.js';
-import { concatBytes, fromHex, isHex, toHex, utf8 } from '../../crypto/encoding.js';
+import { fromHex, isHex, toHex } from '../../crypto/encoding.js';
+import { agreementHash, agreementMessage } from '../signedMessages.js';
 import type { AccountKey } from './keyFile.js';
 
-const TAG = concatBytes(utf8(AGREEMENT_SIGNATURE_DOMAIN), Uint8Array.of(0));
-const SIGNATURE_BYTES = 64;
+// For the programs, which may import only the client.
+export { agreementHash };
 
-/** sha256 of the canonical JSON of what the parties sign, hex. */
-export function agreementHash(spec: AgreementSpec): string {
-  return sha256OfJson(agreementSubject(spec));
-}
+const SIGNATURE_BYTES = 64;
 
 /** Of a stranger's spec: what has no canonical form has no hash, and what is too deep for one cannot be checked. */
 export function formErrors(spec: object): FieldError[] {
@@ -26,7 +24,7 @@ export function formErrors(spec: object): FieldError[] {
   }
 }
 
-const messageOf = (spec: AgreementSpec) => concatBytes(TAG, fromHex(agreementHash(spec), 32));
+const messageOf = (spec: AgreementSpec) => agreementMessage(agreementHash(spec));
 
 /** The spec with the signature of the party that has this key put in the place of its earlier one. Throws RangeError when no party has the key. */
 export function signAgreement(spec: AgreementSpec, key: AccountKey): AgreementSpec {

@@ -6,9 +6,8 @@ import fc from 'fast-check';
 import { afterAll, describe, expect, it } from 'vitest';
 import type { AgreementSpec } from '../../api/index.js';
 import { ed25519FromSeed, generateEd25519 } from '../../crypto/ed25519.js';
-import { agreementHash as ledgerHash } from '../ledger/agreements/agreementHash.js';
 import { commitmentFault } from '../ledger/nodes/commitment.js';
-import { agreementHash, signAgreement, verifyAgreementSignatures } from './agreementSignatures.js';
+import { signAgreement, verifyAgreementSignatures } from './agreementSignatures.js';
 import { createNodeKey, loadKeyFile, loadNodeKeyFile, writeKeyFile } from './keyFile.js';
 import { signNodeCommitment } from './nodeCommitment.js';
 import { legacyPodSpecHash, podSpecHash } from './podSpecHash.js';
@@ -94,8 +93,6 @@ describe('agreement signatures', () => {
     signatures: [],
   };
   const signed = signAgreement(signAgreement(spec, bank), processor);
-
-  it('hashes as the ledger does', () => expect(agreementHash(signed)).toBe(ledgerHash(spec)));
 
   it('finds who has not signed yet, and nothing when all have', () => {
     expect(verifyAgreementSignatures(signAgreement(spec, bank))).toEqual({ errors: [], missing: ['processor'] });

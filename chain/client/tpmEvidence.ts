@@ -1,8 +1,8 @@
 // A quote of a node's TPM 2.0 as its commitment carries it: about one challenge of the ledger, the node's name and its key.
 import { takeTpmQuote, type TpmTransmit } from '../../crypto/takeTpmQuote.js';
 import { quoteFault, type QuoteFault, type TpmQuote } from '../../crypto/tpmQuote.js';
+import { tpmNonce } from '../signedMessages.js';
 import type { NodeCommitment } from '../types.js';
-import { tpmNonce } from './nodeCommitment.js';
 
 export type { TpmTransmit } from '../../crypto/takeTpmQuote.js';
 

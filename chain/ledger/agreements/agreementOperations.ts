@@ -6,6 +6,7 @@ import { API_VERSION } from '../../../api/labels.js';
 import { validateAgreement } from '../../../api/validate/validateAgreement.js';
 import { verifyEd25519 } from '../../../crypto/ed25519.js';
 import { fromHex } from '../../../crypto/encoding.js';
+import { agreementHash, agreementMessage } from '../../signedMessages.js';
 import { stateKeys, type AgreementRecord, type PolicySetMember } from '../../types.js';
 import { accountOf } from '../accounts/money.js';
 import { mustHaveRole } from '../accounts/mustHaveRole.js';
@@ -14,7 +15,6 @@ import { applied, clusterObject, type BlockContext, type Effect, type Operation,
 import { currentMembers, findMember, MAX_MEMBERS, putMember, removeMember, specAt } from '../policySet/policySet.js';
 import { protocolAt } from '../protocol/protocol.js';
 import type { Overlay } from '../state.js';
-import { agreementHash, agreementMessage } from './agreementHash.js';
 import { deployedAt, recordVersion } from './agreementVersions.js';
 import { claimNames, partiesNow } from './partyNames.js';
 

@@ -1,12 +1,12 @@
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { canonicalJson, sha256OfJson } from '../../../crypto/canonicalJson.js';
+import { agreementHash } from '../../signedMessages.js';
 import { stateKeys, type AgreementRecord, type Payloads, type PolicySetRecord } from '../../types.js';
 import { agreementDeploy, agreementSpec, policyPut, uidOf } from '../testing/samplePayloads.js';
 import { governanceKeys } from '../../governanceTypes.js';
 import { TestChain } from '../testing/testChain.js';
 import { keyOf, testGenesis } from '../testing/testGenesis.js';
 import { MAX_MEMBERS, policyPointer } from '../policySet/policySet.js';
-import { agreementHash } from './agreementHash.js';
 
 const POLICY = 'geographic-data-sovereignty';
 let chain: TestChain;

@@ -1,10 +1,10 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { signAgreement } from '../../client/agreementSignatures.js';
 import type { ProposalContent } from '../../governanceTypes.js';
+import { agreementHash } from '../../signedMessages.js';
 import { GovernedChain, governedGenesis } from '../testing/governedChain.js';
 import { agreementDeploy, agreementSpec, policyPut, uidOf } from '../testing/samplePayloads.js';
 import { keyOf } from '../testing/testGenesis.js';
-import { agreementHash } from './agreementHash.js';
 
 let chain: GovernedChain;
 let version = 0;

@@ -5,12 +5,12 @@ import { testCertificate, testHeader } from '../../../receipts/testing/testValid
 import { ballotCommitment, evidenceCommitment } from '../../courtBallot.js';
 import type { CourtPayloads } from '../../courtTypes.js';
 import type { SlashRecord } from '../../economyTypes.js';
+import { agreementHash } from '../../signedMessages.js';
 import { stateKeys, type AccountRecord, type SupplyRecord, type TransactionType } from '../../types.js';
 import { Overlay } from '../state.js';
 import { slash } from '../slashing/slash.js';
 import { ARBITRATORS, DAY, GovernedChain, governedGenesis, VALIDATOR_KEYS } from '../testing/governedChain.js';
 import { agreementDeploy, agreementSpec } from '../testing/samplePayloads.js';
-import { agreementHash } from '../agreements/agreementHash.js';
 import { doubleVote } from '../testing/testEvidence.js';
 import { BPI, keyOf, validators } from '../testing/testGenesis.js';
 import { panelSize } from './arbitrators.js';

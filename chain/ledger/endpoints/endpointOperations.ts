@@ -2,6 +2,7 @@
 import { bls } from '../../../crypto/bls.js';
 import { fromHex, utf8 } from '../../../crypto/encoding.js';
 import type { EndpointPayloads, EndpointRecord, LoadBalancingDecision, ServiceEndpoint } from '../../endpointTypes.js';
+import { endpointMessage } from '../../signedMessages.js';
 import { stateKeys, type NodeRecord, type ObjectReference } from '../../types.js';
 import { watchFailover, watchHealthCheck } from '../court/serviceLevels.js';
 import { sameJson } from '../firstDifference.js';
@@ -14,7 +15,6 @@ import { nodeParticipant } from '../rewards/participants.js';
 import { chainTimeSince } from '../rewards/slowHeights.js';
 import type { Overlay } from '../state.js';
 import { differs, routingWeights } from './balance.js';
-import { endpointMessage } from './endpointMessage.js';
 
 /** → {} while a node gets calls of a service, by a decision since protocol version 2. */
 const servedKey = (nodeId: string, serviceId: string): string => `served/${nodeId}/${serviceId}`;

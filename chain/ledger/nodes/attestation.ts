@@ -1,7 +1,8 @@
 // Whether a node's TPM quote is about this node, now: its nonce comes of a challenge that nobody could foresee (agreement 1.2, attestation_proof).
-import { concatBytes, fromHex, utf8 } from '../../../crypto/encoding.js';
-import { sha256, sha256Hex } from '../../../crypto/hash.js';
+import { fromHex } from '../../../crypto/encoding.js';
+import { sha256Hex } from '../../../crypto/hash.js';
 import { quoteFault } from '../../../crypto/tpmQuote.js';
+import { tpmNonce } from '../../signedMessages.js';
 import { stateKeys, type NodeCommitment } from '../../types.js';
 import { Refusal } from '../ledgerError.js';
 import { applied, clusterObject, type BlockContext, type Effect, type Operation, type OperationTable } from '../operation.js';
@@ -12,17 +13,11 @@ import type { Overlay } from '../state.js';
 const CHALLENGE_MS = 60_000;
 /** So long a challenge stands, whoever asks for another: since version 2, for anybody could end a node's before its TPM had answered. */
 const STANDS_MS = 30_000;
-const TAG = concatBytes(utf8('enc-tpm-nonce-v1'), Uint8Array.of(0));
 
 interface ChallengeRecord {
   /** Hex; the previous block's hash, which was not known before. */
   blockHash: string;
   time: number;
-}
-
-/** utf8('enc-tpm-nonce-v1') ‖ 0x00 ‖ block hash ‖ node's BLS key ‖ utf8(name), hashed: a quote of another node or machine is none of this one. */
-export function tpmNonce(blockHash: string, { name, blsPublicKey }: Pick<NodeCommitment, 'name' | 'blsPublicKey'>): Uint8Array {
-  return sha256(concatBytes(TAG, fromHex(blockHash), fromHex(blsPublicKey), utf8(name)));
 }
 
 function challenge({ payload: { name }, state, block }: Operation<'node.challenge'>): Effect {
