@@ -117,6 +117,8 @@ export const PERSONAL_LABEL = `${GROUP}/personal`;
 export const PERSONAL_SECRET_TYPE = `${GROUP}/personal-name`;
 
 export const REGIONS = ['US', 'EU', 'APAC', 'Global'] as const;
+/** The regions in which a node can stand. */
+export const PLACES: readonly string[] = REGIONS.filter((region) => region !== 'Global');
 export const CLASSIFICATIONS = ['Public', 'Internal', 'Confidential', 'Restricted'] as const;
 export const OPERATION_TYPES = ['Process', 'Store', 'Transfer', 'Replicate', 'Analyze'] as const;
 

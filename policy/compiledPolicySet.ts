@@ -2,6 +2,7 @@
 import { withDefaults } from '../api/defaults.js';
 import type { BisoPolicySpec, BisoRule, PolicyExceptionSpec, TrafficRuleSpec } from '../api/index.js';
 import { REGIONS } from '../api/labels.js';
+import { covers } from './covers.js';
 import { compileExpression, type Compilation } from './expression.js';
 import type { Functions } from './expressionFunctions.js';
 import type { ExpressionUse } from './expressionVariables.js';
@@ -49,7 +50,6 @@ export function comparePrecedence(a: Named<TrafficRuleSpec>, b: Named<TrafficRul
 }
 
 const named = (a: { name: string }, b: { name: string }) => byText(a.name, b.name);
-const includes = (list: readonly string[] | undefined, value: string) => !list || list.length === 0 || list.includes(value);
 const compiled = (text: string | undefined, use: ExpressionUse, functions: Functions) => (text === undefined ? null : compileExpression(text, use, functions));
 const prefixed = (prefix: string, list: readonly string[] | undefined) => (list?.length ? list.map((item) => `${prefix}:${item}`) : null);
 
@@ -113,9 +113,9 @@ const endKeys = (end: OtherEnd) => (end ? [...labelKeys('end', end.labels), ...l
 const asksForMore = ({ rule, expression }: CompiledBisoRule) => rule.match?.nodeSelector !== undefined || (expression?.ok === true && expression.expression.needsNode === 'node');
 
 const isAbout = ({ classification, sourceRegion, operationType }: DataFacts) => ({ policy: { spec }, rule: { match } }: CompiledBisoRule): boolean =>
-  includes(spec.classifications, classification) && concernsRegion(spec.regions, sourceRegion)
-  && includes(match?.classifications, classification) && concernsRegion(match?.sourceRegions, sourceRegion)
-  && includes(match?.operationTypes, operationType);
+  covers(spec.classifications, classification) && concernsRegion(spec.regions, sourceRegion)
+  && covers(match?.classifications, classification) && concernsRegion(match?.sourceRegions, sourceRegion)
+  && covers(match?.operationTypes, operationType);
 
 function compile(set: PolicySet): CompiledPolicySet {
   const functions: Functions = protocolOf(set) >= 2 ? 'own' : 'former';
@@ -134,9 +134,9 @@ function compile(set: PolicySet): CompiledPolicySet {
     asksForNode: (data) => aboutNodes.some(isAbout(data)),
     trafficRulesFor: (facts, { classification, operationType }, { source, destination, clearance, end }) =>
       trafficIndex.candidates(() => [...ownKeys(facts), ...endKeys(end)], ({ rule: { spec } }) =>
-        includes(spec.source.classifications, classification) && coversRegion(spec.source.regions, source)
-        && includes(spec.destination.classifications, clearance) && coversRegion(spec.destination.regions, destination)
-        && includes(spec.operationTypes, operationType)),
+        covers(spec.source.classifications, classification) && coversRegion(spec.source.regions, source)
+        && covers(spec.destination.classifications, clearance) && coversRegion(spec.destination.regions, destination)
+        && covers(spec.operationTypes, operationType)),
     bisoRuleCount: biso.length,
     trafficRuleCount: traffic.length,
   };

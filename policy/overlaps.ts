@@ -1,15 +1,16 @@
 // Which other policies and rules speak of the same data as one that is applied: warned of, with an example, because precedence then decides.
 import type { BisoPolicySpec, BisoRule, LabelSelector, TrafficRuleSpec } from '../api/index.js';
-import { CLASSIFICATIONS, OPERATION_TYPES, REGIONS } from '../api/labels.js';
+import { CLASSIFICATIONS, OPERATION_TYPES, PLACES } from '../api/labels.js';
 import { comparePrecedence } from './compiledPolicySet.js';
 import { disjointSelectors, selectsWithin } from './contradictions.js';
+import { covers } from './covers.js';
 import { selectorText } from './labelSelector.js';
 import { anyRegion, coversRegion } from './regions.js';
+import { MINUTES_PER_DAY, minutesOf } from './trafficLight/flowConditions.js';
 import type { Named, PolicySet } from './types.js';
 
 /** More than a person reads. */
 const MAX_WARNINGS = 5;
-const PLACES = REGIONS.filter((region) => region !== 'Global');
 
 interface Request {
   classification: string;
@@ -20,16 +21,14 @@ interface Request {
   operation: string;
 }
 
-const allows = (list: readonly string[] | undefined, value: string) => !list || list.length === 0 || list.includes(value);
-
 /** Whether the rule could speak of the request, as far as class, regions and operation tell. */
 function ruleSpeaksOf({ source, destination, operationTypes }: TrafficRuleSpec, request: Request): boolean {
   return (
-    allows(source.classifications, request.classification) &&
-    allows(destination.classifications, request.clearance) &&
+    covers(source.classifications, request.classification) &&
+    covers(destination.classifications, request.clearance) &&
     coversRegion(source.regions, request.source) &&
     coversRegion(destination.regions, request.destination) &&
-    allows(operationTypes, request.operation)
+    covers(operationTypes, request.operation)
   );
 }
 
@@ -59,17 +58,14 @@ function within(...scopes: (Scope | undefined)[]): string {
 const limited = (warnings: string[]) =>
   warnings.length > MAX_WARNINGS ? [...warnings.slice(0, MAX_WARNINGS), `and ${warnings.length - MAX_WARNINGS} more overlaps`] : warnings;
 
-const minutes = (clock: string) => Number(clock.slice(0, 2)) * 60 + Number(clock.slice(3, 5));
-const DAY = 1_440;
-
 /** No minute of the day is in both. */
 function disjointWindows(a: Window, b: Window): boolean {
   if (!a || !b) return false;
   const inside = ({ from, to }: NonNullable<Window>, minute: number) => {
-    const [begin, end] = [minutes(from), minutes(to)];
+    const [begin, end] = [minutesOf(from), minutesOf(to)];
     return begin <= end ? begin <= minute && minute < end : begin <= minute || minute < end;
   };
-  return !Array.from({ length: DAY }, (_, minute) => minute).some((minute) => inside(a, minute) && inside(b, minute));
+  return !Array.from({ length: MINUTES_PER_DAY }, (_, minute) => minute).some((minute) => inside(a, minute) && inside(b, minute));
 }
 type Window = NonNullable<TrafficRuleSpec['conditions']>['timeWindow'];
 
@@ -167,17 +163,17 @@ const demanding = ({ spec }: Named<BisoPolicySpec>) => (spec.violationAction ===
 
 /** Whether a rule of the policy could speak of the request, as far as class, regions and operation tell. */
 const policySpeaksOf = ({ spec }: Named<BisoPolicySpec>, { match }: BisoRule, request: Request) =>
-  allows(spec.classifications, request.classification) &&
+  covers(spec.classifications, request.classification) &&
   coversRegion(spec.regions, request.source) &&
-  allows(match?.classifications, request.classification) &&
+  covers(match?.classifications, request.classification) &&
   coversRegion(match?.sourceRegions, request.source) &&
   coversRegion(match?.destinationRegions, request.destination) &&
-  allows(match?.operationTypes, request.operation);
+  covers(match?.operationTypes, request.operation);
 
 /** By selectors, regulations and agreements, the second rule matches all that the first does. */
 const matchesWithin = ({ match: narrow = {} }: BisoRule, { match: wide = {} }: BisoRule) =>
   (['podSelector', 'namespaceSelector', 'nodeSelector'] as const).every((kind) => selectsWithin(narrow[kind], wide[kind])) &&
-  (['regulations', 'agreements'] as const).every((kind) => !wide[kind]?.length || narrow[kind]?.every((one) => allows(wide[kind], one)));
+  (['regulations', 'agreements'] as const).every((kind) => !wide[kind]?.length || narrow[kind]?.every((one) => covers(wide[kind], one)));
 
 /** Rules whose required regions have none in common with this policy's for a common request: it would have no place to run. Of its own rules, those of which one lies within the other. */
 export function contradictingPolicies({ policies }: PolicySet, applied: Named<BisoPolicySpec>): string[] {

@@ -2,6 +2,7 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ChainError, reasonCodeOf } from '../chain/client/chainError.js';
+import { isPolicyRace } from '../chain/client/refusals.js';
 import type { ChainClient } from '../chain/client/types.js';
 import { KubeError } from '../kube/kubeError.js';
 import { evaluate } from '../policy/evaluate.js';
@@ -13,8 +14,6 @@ import { NameNotKept } from './personal/personalNames.js';
 import { registrationFor, type Registration } from './registry.js';
 import { inTime, withoutWaiting } from './withoutWaiting.js';
 
-/** Codes with which validators refuse a verdict because their policies moved on meanwhile. */
-const POLICY_RACE = new Set(['VerdictMismatch', 'UnknownPolicyHeight', 'StalePolicyHeight']);
 /** Codes that blame what the request holds, which trying again does not change. */
 const UNRECORDABLE = new Set(['Malformed', 'TooLarge', 'TooNew', 'AdmissionConflict']);
 const ATTEMPTS = 2;
@@ -101,8 +100,7 @@ async function decide(request: AdmissionRequest, { check }: Registration, contex
       const { receiptId } = await context.client.submit('admission.verdict', { facts, verdict });
       return { facts, verdict, receiptId };
     } catch (error) {
-      const raced = error instanceof ChainError && error.code === 'Refused' && POLICY_RACE.has(error.details.refusal?.code ?? '');
-      if (!raced || attempt === ATTEMPTS) throw error;
+      if (!isPolicyRace(error) || attempt === ATTEMPTS) throw error;
       await otherPolicySet(context.client, verdict.policyHeight);
     }
   }

@@ -1,14 +1,17 @@
-// Kubernetes' syntax of label keys and values and of label selectors.
+// Kubernetes' syntax of names, of label keys and values and of label selectors.
 import type { FieldError } from '../fieldError.js';
 import type { LabelSelector } from '../index.js';
 
 const NAME = /^[A-Za-z0-9]([A-Za-z0-9_.-]{0,61}[A-Za-z0-9])?$/;
-const PREFIX = /^[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?$/;
+/** Also the prefix of a label key. */
+export const OBJECT_NAME = /^[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?$/;
+/** The name of a namespace, or a chain's id. */
+export const DNS_LABEL = /^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/;
 
 export const isLabelValue = (value: string) => value === '' || NAME.test(value);
 export function isLabelKey(key: string): boolean {
   const slash = key.indexOf('/');
-  return slash < 0 ? NAME.test(key) : PREFIX.test(key.slice(0, slash)) && NAME.test(key.slice(slash + 1));
+  return slash < 0 ? NAME.test(key) : OBJECT_NAME.test(key.slice(0, slash)) && NAME.test(key.slice(slash + 1));
 }
 
 /** Of an object whose name its pods carry as a label. */

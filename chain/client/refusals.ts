@@ -6,11 +6,15 @@ import { mostCommon } from './mostCommon.js';
 export const PASSING: ReadonlySet<string> = new Set(['UnknownPolicyHeight', 'TooFarAhead', 'MempoolFull', 'MempoolSenderFull', 'UnknownSender']);
 /** Said of the validator, not of the transaction. */
 export const OF_ITSELF: ReadonlySet<string> = new Set(['Internal', 'NotAValidator', 'MempoolFull', 'TooFarAhead', 'Busy', 'RateLimited']);
+const POLICY_RACE: ReadonlySet<string> = new Set(['VerdictMismatch', 'UnknownPolicyHeight', 'StalePolicyHeight']);
 
 const passes = (refusal?: Refusal): boolean => refusal !== undefined && (PASSING.has(refusal.code) || OF_ITSELF.has(refusal.code));
 
 /** To send it again is of no use. A faulty validator can choose among the other reasons. */
 export const isRefusedForGood = (error: unknown): boolean => error instanceof ChainError && error.code === 'Refused' && !passes(error.details.refusal);
+
+/** Validators refuse a verdict because their policies moved on meanwhile. */
+export const isPolicyRace = (error: unknown): boolean => error instanceof ChainError && error.code === 'Refused' && POLICY_RACE.has(error.details.refusal?.code ?? '');
 
 /** One that passes, where at most f give another: by that, which may be a lie, the sender would give up. */
 export function reasonOfMost(refusals: readonly Refusal[], faulty: number): Refusal | undefined {

@@ -34,7 +34,7 @@ export function oneOf<T>(member: string, shapes: Record<string, Shape<unknown>>)
   };
 }
 
-const LABEL_KEY = /^[A-Za-z0-9](?:[A-Za-z0-9._/-]{0,315}[A-Za-z0-9])?$/;
+export const LABEL_KEY = /^[A-Za-z0-9](?:[A-Za-z0-9._/-]{0,315}[A-Za-z0-9])?$/;
 
 export const labels = dictionary(LABEL_KEY, text(0, 63), 256);
 /** DNS-1123 subdomain: most objects' names. */

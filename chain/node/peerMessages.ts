@@ -6,11 +6,11 @@ import { array, hex, integer, json, literal, object, ShapeError, text, type Shap
 import type { BlockHeader, Certificate } from '../../receipts/types.js';
 import { signedShape } from '../consensus/messageShapes.js';
 import type { Signed } from '../consensus/types.js';
+import { MAX_TRANSACTION_BYTES } from '../ledger/transaction.js';
 import type { Cosignature } from './cosigner.js';
 import { LinkError } from './links/linkError.js';
 import { MAX_DEPTH } from './snapshot/manifest.js';
 
-const MAX_TRANSACTION_BYTES = 256 * 1024;
 const MAX_TRANSACTIONS = 20_000;
 const MAX_SYNC_BLOCKS = 64;
 /** More than the core keeps of one validator. */

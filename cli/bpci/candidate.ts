@@ -2,6 +2,7 @@
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { hostAndPort, wildcardFor } from '../../api/listen.js';
+import { OBJECT_NAME } from '../../api/validate/labelSyntax.js';
 import { homeFiles, loadGenesis, type NodeFile } from '../../chain/node/config.js';
 import { reasonOf } from '../../chain/node/nodeError.js';
 import { createFile, disk, makeDirectory } from '../../chain/node/storage/durableFile.js';
@@ -25,7 +26,7 @@ export interface CandidateFlags {
 }
 
 export async function makeCandidate({ from, home, name, peerAddress, apiPort, metricsPort, out }: CandidateFlags): Promise<string> {
-  if (!/^[a-z0-9](?:[a-z0-9.-]{0,251}[a-z0-9])?$/.test(name)) throw new CliError(`--name ${name}: expected lower-case letters, digits, "-" and "."`);
+  if (!OBJECT_NAME.test(name)) throw new CliError(`--name ${name}: expected lower-case letters, digits, "-" and "."`);
   if (existsSync(home) && readdirSync(home).length > 0) throw new CliError(`--home ${home}: the directory is not empty; nothing was overwritten, name another one`);
   if (existsSync(out)) throw new CliError(`--out ${out}: the file is there already; nothing was overwritten, name another one`);
   const { genesis, ...like } = networkOf(from, wildcardFor(peerAddress.host));

@@ -1,6 +1,7 @@
 // How the values of bpci's flags are read: each reader returns the value or says in one line what is allowed.
 import { InvalidArgumentError, Option } from 'commander';
 import { isHttpUrl } from '../../api/parseUrl.js';
+import { DNS_LABEL } from '../../api/validate/labelSyntax.js';
 import { faulty, quorum } from '../../receipts/quorum.js';
 import { CliError } from './cliError.js';
 
@@ -59,7 +60,7 @@ export function utcTime(text: string): number {
 }
 
 export function chainId(text: string): string {
-  if (!/^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/.test(text)) throw new InvalidArgumentError('expected 1 to 63 lower-case letters, digits and inner hyphens, such as bpci-mainnet.');
+  if (!DNS_LABEL.test(text)) throw new InvalidArgumentError('expected 1 to 63 lower-case letters, digits and inner hyphens, such as bpci-mainnet.');
   return text;
 }
 

@@ -2,6 +2,7 @@
 import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { rename } from 'node:fs/promises';
 import path from 'node:path';
+import { MICRO_PER_BPI as BPI } from '../../api/amounts.js';
 import { hostAndPort, wildcardFor } from '../../api/listen.js';
 import { generateEd25519 } from '../../crypto/ed25519.js';
 import { validateGenesis } from '../../chain/ledger/genesis.js';
@@ -15,7 +16,6 @@ import type { AccountFlag, HostPort } from './flags.js';
 import { jsonBytes } from './jsonFile.js';
 import { newGenesis } from './newGenesis.js';
 
-const BPI = 1_000_000;
 const LOOPBACK = '127.0.0.1';
 
 /** Amounts in µBPI (agreement: 500 BPI a node; 2000 BPI an operator). */

@@ -1,12 +1,12 @@
 // The genesis document of a new network, signed by a creator's key: its limits and fees are the agreement's, what differs is given.
 import { randomUUID } from 'node:crypto';
+import { MICRO_PER_BPI as BPI } from '../../api/amounts.js';
 import type { Ed25519KeyPair } from '../../crypto/ed25519.js';
 import { signGenesis } from '../../chain/ledger/genesis.js';
 import { SUPPORTED_PROTOCOL } from '../../chain/ledger/protocol/protocol.js';
 import type { Genesis } from '../../chain/types.js';
 import type { Validator } from '../../receipts/types.js';
 
-const BPI = 1_000_000;
 /** Of each validator's own account, whose key is its Ed25519 identity: what a penalty takes from, and what reports of evidence are paid with. */
 const VALIDATOR_ACCOUNT = { roles: ['validator' as const], balance: 1_000 * BPI, stake: 2_000 * BPI };
 /** Agreement 4.1, in µBPI. */

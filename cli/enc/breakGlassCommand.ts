@@ -4,6 +4,7 @@ import { Document } from 'yaml';
 import { formatFieldErrors } from '../../api/fieldError.js';
 import type { PolicyException } from '../../api/index.js';
 import { API_VERSION } from '../../api/labels.js';
+import { OBJECT_NAME } from '../../api/validate/labelSyntax.js';
 import { validatePolicyException } from '../../api/validate/validatePolicyException.js';
 import { CliError } from '../bpci/cliError.js';
 import type { Print } from './options.js';
@@ -24,7 +25,7 @@ function minutes(text: string): number {
 }
 
 function objectName(text: string): string {
-  if (!/^[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?$/.test(text)) throw new InvalidArgumentError('Expected lower-case letters, digits, - and ., as an object is named.');
+  if (!OBJECT_NAME.test(text)) throw new InvalidArgumentError('Expected lower-case letters, digits, - and ., as an object is named.');
   return text;
 }
 

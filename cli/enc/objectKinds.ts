@@ -1,4 +1,5 @@
 // KIND/NAME as people write it on the command line, in any of kubectl's spellings.
+import { DNS_LABEL, OBJECT_NAME } from '../../api/validate/labelSyntax.js';
 import { isPersonalCommitment } from '../../receipts/personalCommitment.js';
 import { CliError } from '../bpci/cliError.js';
 
@@ -37,10 +38,9 @@ const KINDS: readonly KindWords[] = [
   { kind: 'Account', namespaced: false, words: ['account', 'accounts'] },
   { kind: 'Slash', namespaced: false, words: ['slash', 'slashes'] },
 ];
-const NAME = /^[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?$/;
 
-export const isNamespace = (text: string): boolean => /^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/.test(text);
-const isName = (text: string): boolean => NAME.test(text) || isPersonalCommitment(text);
+export const isNamespace = (text: string): boolean => DNS_LABEL.test(text);
+const isName = (text: string): boolean => OBJECT_NAME.test(text) || isPersonalCommitment(text);
 
 /** Whether there can be such an object; `namespace` is '' of kinds without one. */
 export const isObject = ({ kind, namespace, name }: Required<ObjectName>): boolean =>

@@ -1,9 +1,10 @@
 // What a changed policy would do to what runs: each pod judged as the operator does, before and after; and where it could send to no more.
+import { PLACES } from '../../api/labels.js';
 import type { AdmissionRecord, NodeRecord, SchedulingDecision } from '../../chain/types.js';
 import type { Pod } from '../../kube/kubeObject.js';
 import { decide } from '../../operator/enforcement/decide.js';
 import { judge, type Judgement, type Remedy } from '../../operator/enforcement/judge.js';
-import { answerTo, PLACES, type NetworkPolicy } from '../../operator/enforcement/networkPolicies.js';
+import { answerTo, type NetworkPolicy } from '../../operator/enforcement/networkPolicies.js';
 import { openedBy } from '../../operator/enforcement/openedBy.js';
 import { ownLabels, placeLabels, relabelled, withLabels } from '../../operator/enforcement/podLabels.js';
 import { isOver } from '../../operator/scheduler/decide.js';

@@ -2,9 +2,8 @@
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { isIPv6 } from 'node:net';
 import path from 'node:path';
-import { LABELS } from '../../api/labels.js';
+import { LABELS, PLACES } from '../../api/labels.js';
 import { generateEd25519 } from '../../crypto/ed25519.js';
-import { PLACES } from '../../operator/agent/config.js';
 import { chooseProvider } from '../cluster/chooseProvider.js';
 import { realNodesOnly } from '../cluster/defaultNodes.js';
 import { loadImage } from '../cluster/images/loadImage.js';

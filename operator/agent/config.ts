@@ -1,8 +1,9 @@
 // The node agent's settings: flags, and the file that says in which region each node stands.
 import { Command, InvalidArgumentError } from 'commander';
 import { parseUrl } from '../../api/parseUrl.js';
-import { REGIONS } from '../../api/labels.js';
+import { PLACES } from '../../api/labels.js';
 import { readJsonFile } from '../../api/textFile.js';
+import { OBJECT_NAME } from '../../api/validate/labelSyntax.js';
 import { chainSettings, ConfigError, parseFlags, withChainFlags, type ChainSettings } from '../config.js';
 import type { WantedEndpoint } from './endpointPlan.js';
 import type { ConfigMapName } from './toSign.js';
@@ -39,7 +40,6 @@ export interface AgentConfig extends ChainSettings {
   networkBandwidth: number;
 }
 
-export const PLACES: readonly string[] = REGIONS.filter((region) => region !== 'Global');
 const MAX_BANDWIDTH = 2 ** 50;
 
 export function bandwidthOf(text: string): number {
@@ -77,7 +77,7 @@ function endpointsIn(endpoints: unknown, at: string): AnnouncedEndpoint[] {
 function placeOf(value: unknown, file: string, index: number): NodePlace {
   const { name, region, zone = '', healthUrl, tpm, endpoints } = (value ?? {}) as Partial<NodePlace>;
   const at = `--nodes-file ${file}: [${index}]`;
-  if (typeof name !== 'string' || !/^[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?$/.test(name))
+  if (typeof name !== 'string' || !OBJECT_NAME.test(name))
     throw new ConfigError(`${at}.name is ${JSON.stringify(name)}: give the name of a Node`);
   if (typeof region !== 'string' || !PLACES.includes(region))
     throw new ConfigError(`${at}.region is ${JSON.stringify(region)}: use one of ${PLACES.join(', ')}`);

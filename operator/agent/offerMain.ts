@@ -2,6 +2,7 @@
 import os from 'node:os';
 import path from 'node:path';
 import { Command, InvalidArgumentError, Option } from 'commander';
+import { OBJECT_NAME } from '../../api/validate/labelSyntax.js';
 import { keepKeysPrivate } from '../../chain/client/keyFile.js';
 import { ConfigError, HelpShown, parseFlags } from '../config.js';
 import { Controller } from '../runtime/controller.js';
@@ -35,7 +36,7 @@ interface Flags {
 }
 
 function nodeName(text: string): string {
-  if (!/^[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?$/.test(text)) throw new InvalidArgumentError('It must be the name of a Node.');
+  if (!OBJECT_NAME.test(text)) throw new InvalidArgumentError('It must be the name of a Node.');
   return text;
 }
 

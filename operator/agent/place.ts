@@ -1,7 +1,7 @@
 // Where a node stands: as the settings name it, or as an administrator has labelled it; never as the node says of itself. Pure.
-import { PLACE_LABELS } from '../../api/labels.js';
+import { PLACE_LABELS, PLACES } from '../../api/labels.js';
 import type { Node } from '../../kube/kubeObject.js';
-import { PLACES, type NodePlace } from './config.js';
+import { type NodePlace } from './config.js';
 
 /** Or why nobody knows, with the cure. */
 export function placeOf({ metadata: { name, labels = {} } }: Node, named: ReadonlyMap<string, NodePlace>): NodePlace | string {

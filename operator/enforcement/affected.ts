@@ -1,5 +1,6 @@
 // Which running pods a change of the policy set concerns: those whose data the changed members speak of. Pure.
 import { isDeepStrictEqual } from 'node:util';
+import { covers } from '../../policy/covers.js';
 import { concernsRegion } from '../../policy/regions.js';
 import type { DataFacts, Named, PolicySet } from '../../policy/types.js';
 
@@ -11,8 +12,6 @@ function changed<T extends Named<unknown>>(before: readonly T[], after: readonly
   const names = new Set([...old!.keys(), ...now!.keys()]);
   return [...names].filter((name) => !isDeepStrictEqual(old!.get(name), now!.get(name))).flatMap((name) => [old!.get(name), now!.get(name)].filter((one) => one !== undefined));
 }
-
-const includes = (list: readonly string[] | undefined, value: string) => !list || list.length === 0 || list.includes(value);
 
 /** Of anything else in a set it is not known whom it concerns: everybody. */
 const LOOKED_AT: ReadonlySet<string> = new Set(['policyHeight', 'clusters', 'agreements', 'policies', 'rules']);
@@ -31,6 +30,6 @@ export function concernedBy(before: PolicySet, after: PolicySet): Concerns {
     mayPin ||
     (cluster !== null && clusters.has(cluster)) ||
     data.agreements.some((name) => agreements.has(name)) ||
-    policies.some(({ spec }) => includes(spec.classifications, data.classification) && concernsRegion(spec.regions, data.sourceRegion)) ||
-    rules.some(({ spec }) => includes(spec.source.classifications, data.classification) && concernsRegion(spec.source.regions, data.sourceRegion));
+    policies.some(({ spec }) => covers(spec.classifications, data.classification) && concernsRegion(spec.regions, data.sourceRegion)) ||
+    rules.some(({ spec }) => covers(spec.source.classifications, data.classification) && concernsRegion(spec.source.regions, data.sourceRegion));
 }

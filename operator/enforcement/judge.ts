@@ -1,11 +1,11 @@
 // What policy says of a pod that runs, where it runs, at this moment; and what that calls for (agreement 7.2; the plan: continuous evaluation). Pure.
 import { isDeepStrictEqual } from 'node:util';
+import { PLACES } from '../../api/labels.js';
 import { compilePolicySet } from '../../policy/compiledPolicySet.js';
 import { isOfParty, isToBegin } from '../../policy/court/checkAgreements.js';
 import { evaluate, MAX_LISTED, pinnedTo, type Circumstances } from '../../policy/evaluate.js';
 import { attestationDemand } from '../../policy/placement/attested.js';
 import type { AdmissionFacts, LedgerNode, NodeFacts, PolicySet, Verdict, Violation } from '../../policy/types.js';
-import { PLACES } from './networkPolicies.js';
 import { withLabels } from './podLabels.js';
 import { withAttestation } from './withAttestation.js';
 

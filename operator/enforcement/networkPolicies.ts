@@ -1,5 +1,5 @@
 // Makes NetworkPolicies of the traffic light: for each class and region of data in a namespace, which regions its pods may send to. Pure.
-import { LABELS, REGIONS, RUNTIME_LABELS } from '../../api/labels.js';
+import { LABELS, PLACES, RUNTIME_LABELS } from '../../api/labels.js';
 import { recipientFault } from '../../api/noticeRecipient.js';
 import { lightTowards } from '../../policy/evaluate.js';
 import { ENCRYPTION_LABEL } from '../../policy/question.js';
@@ -21,7 +21,6 @@ export const LIGHTS_ANNOTATION = 'runtime.enc.metanode.io/lights';
 /** By the key of each notice since when it is to be sent, ms since the epoch; 0 when it was taken. */
 export const NOTICES_ANNOTATION = 'runtime.enc.metanode.io/notices';
 const TLS_PORTS = '443,8443';
-export const PLACES = REGIONS.filter((region) => region !== 'Global');
 
 export interface NetworkPolicy extends KubeObject {
   spec: Record<string, unknown>;

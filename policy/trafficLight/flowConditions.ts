@@ -5,7 +5,7 @@ import { firstLine } from '../expressionRun.js';
 import type { Question } from '../question.js';
 import { FLOW_OPERATION, protocolOf, type FlowFacts, type LiveFacts } from '../types.js';
 
-const MINUTES_PER_DAY = 1_440;
+export const MINUTES_PER_DAY = 1_440;
 /** Since midnight, of HH:MM. */
 export const minutesOf = (clock: string) => Number(clock.slice(0, 2)) * 60 + Number(clock.slice(3, 5));
 

@@ -1,4 +1,5 @@
 // Starts the court: a verifying client of the chain, its threshold compared with the ledger's, and the API.
+import { MICRO_PER_BPI as BPI } from '../../api/amounts.js';
 import { hostAndPort } from '../../api/listen.js';
 import { ChainError } from '../../chain/client/chainError.js';
 import { createChainClient } from '../../chain/client/chainClient.js';
@@ -9,7 +10,6 @@ import type { CourtConfig } from './config.js';
 import { CourtError } from './courtError.js';
 import { courtApplication, serve } from './server.js';
 
-const BPI = 1_000_000;
 const TRY_MS = 10_000;
 /** The plan's; a genesis or a vote may have changed it. */
 const AGREED_THRESHOLD = 200;

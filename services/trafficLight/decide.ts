@@ -1,6 +1,6 @@
 // Decides on a flow and, where it is asked for, has the decision taken by f+1 validators before it is answered.
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ChainError } from '../../chain/client/chainError.js';
+import { isPolicyRace } from '../../chain/client/refusals.js';
 import type { ChainClient } from '../../chain/client/types.js';
 import { evaluateFlow, type FlowRequest } from '../../policy/trafficLight/evaluateFlow.js';
 import type { Verdict } from '../../policy/types.js';
@@ -25,7 +25,6 @@ export interface Decision {
   recorded: { receiptId: string; acknowledgements: number } | null;
 }
 
-const POLICY_RACE = new Set(['VerdictMismatch', 'UnknownPolicyHeight', 'StalePolicyHeight']);
 const ATTEMPTS = 3;
 const RACE_PAUSE_MS = 50;
 
@@ -75,8 +74,7 @@ export async function decide(request: FlowRequest, record: boolean, { client, to
       const { receiptId, acknowledgements } = await client.submit('flow.decision', { request, verdict });
       return decisionOf(request, verdict, { receiptId, acknowledgements: acknowledgements.length });
     } catch (error) {
-      const raced = error instanceof ChainError && error.code === 'Refused' && POLICY_RACE.has(error.details.refusal?.code ?? '');
-      if (!raced || attempt === ATTEMPTS) throw error;
+      if (!isPolicyRace(error) || attempt === ATTEMPTS) throw error;
       await sleep(RACE_PAUSE_MS);
     }
   }

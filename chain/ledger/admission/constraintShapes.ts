@@ -2,7 +2,7 @@
 import { array, integer, literal, text, type Shape } from '../../../receipts/shape.js';
 import type { LabelSelector } from '../../../api/index.js';
 import type { PodConstraints, PodTerm, SpreadConstraint, WeightedNodeTerm, WeightedPodTerm } from '../../../policy/placement/podConstraints.js';
-import { dictionary, labels, namespaceName, shapeOf } from '../shapes.js';
+import { dictionary, LABEL_KEY, labels, namespaceName, shapeOf } from '../shapes.js';
 
 const MAX_TERMS = 16;
 const MAX_AMOUNT = 2 ** 50;
@@ -18,7 +18,7 @@ const nodePolicies = { nodeAffinityPolicy: literal('Ignore'), nodeTaintsPolicy: 
 const nodeExpression = shapeOf<WeightedNodeTerm['matchExpressions'][number]>()({ key, operator: text(1, 16) }, { values });
 
 /** By the name of the resource. */
-export const extendedResources = (most: number) => dictionary(/^[A-Za-z0-9](?:[A-Za-z0-9._/-]{0,315}[A-Za-z0-9])?$/, integer(0, MAX_AMOUNT), most);
+export const extendedResources = (most: number) => dictionary(LABEL_KEY, integer(0, MAX_AMOUNT), most);
 
 export const podConstraints = shapeOf<PodConstraints>()(
   {},

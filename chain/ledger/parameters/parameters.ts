@@ -1,9 +1,9 @@
 // Every number of the agreement that governance may change, with its bounds and the section it comes from (agreement 4, 5.2, 6, 9, 11).
+import { MICRO_PER_BPI as BPI } from '../../../api/amounts.js';
 import type { Genesis } from '../../types.js';
 import type { Overlay } from '../state.js';
 import { shortened } from './trial.js';
 
-const BPI = 1_000_000;
 const HOUR = 3_600_000;
 const DAY = 24 * HOUR;
 const AMOUNT = 1_000_000 * BPI;

@@ -1,4 +1,5 @@
 // What the chart says about a mainnet on Kubernetes: its chain, its validators and accounts by name, and where each is reached. Read from one file by every pod.
+import { DNS_LABEL } from '../../../api/validate/labelSyntax.js';
 import { array, hex, integer, object, pattern, ShapeError, text, type Shape } from '../../../receipts/shape.js';
 import { roles } from '../../../chain/ledger/shapes.js';
 import type { GenesisAccount } from '../../../chain/types.js';
@@ -46,7 +47,7 @@ export interface ClusterSettings {
 const name = pattern(/^[a-z0-9]([a-z0-9.-]{0,61}[a-z0-9])?$/, 'a name of lower-case letters, digits and inner hyphens or dots');
 const port = integer(1, 65_535);
 const shape: Shape<ClusterSettings> = object({
-  chainId: pattern(/^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/, '1 to 63 lower-case letters, digits and inner hyphens'),
+  chainId: pattern(DNS_LABEL, '1 to 63 lower-case letters, digits and inner hyphens'),
   agreementHash: pattern(/^(?:[0-9a-f]{64})?$/, '32 bytes of lower-case hex, or nothing'),
   blockTimeMs: integer(100, 60_000),
   finalityThreshold: integer(67, 100),
