@@ -2,7 +2,7 @@
 import { FileFault, readJsonFile, readTextFile } from '../api/textFile.js';
 import { CliError } from './bpci/cliError.js';
 
-const STANDARD_INPUT = '-';
+export const STANDARD_INPUT = '-';
 
 /** As messages and reports name it. */
 export const inputName = (file: string): string => (file === STANDARD_INPUT ? 'standard input' : file);

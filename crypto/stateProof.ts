@@ -80,6 +80,6 @@ function isWellFormed(proof: StateProof): boolean {
   return leaf === undefined || (typeof leaf === 'object' && leaf !== null && isHex(leaf.path, 32) && isHex(leaf.valueHash, 32));
 }
 
-function pack(hex: string): PackedDigest {
+export function pack(hex: string): PackedDigest {
   return Buffer.from(hex, 'hex').toString('latin1');
 }

@@ -1,6 +1,6 @@
 // The state tree cut at a depth into 2^depth parts, each of which can be checked alone against a list that folds to the root: for handing over a whole state in pieces.
 import { sha256Packed, type PackedDigest } from './hash.js';
-import { bitAt, EMPTY, innerDigest, leafDigest, packedToHex } from './stateProof.js';
+import { bitAt, EMPTY, innerDigest, leafDigest, pack, packedToHex } from './stateProof.js';
 
 /** A subtree of two leaves and more, the one leaf that is below, or nothing; hex. A leaf is named as such because the tree lifts it past empty siblings. */
 export type TreePart = { digest: string } | { path: string; valueHash: string } | null;
@@ -47,8 +47,4 @@ function prefixOf(path: PackedDigest, depth: number): number {
   let prefix = 0;
   for (let at = 0; at < depth; at++) prefix = 2 * prefix + bitAt(path, at);
   return prefix;
-}
-
-function pack(hex: string): PackedDigest {
-  return Buffer.from(hex, 'hex').toString('latin1');
 }

@@ -1,12 +1,13 @@
 // Evaluates an expression so that it takes no more time and memory than its steps say. It reaches into the pinned CEL library; expressionRun.test.ts notices if that changes.
 import type { ParseResult } from '@marcbachmann/cel-js';
+import { reasonOf } from '../api/reasonOf.js';
 import { Meter } from './expressionMeter.js';
 import { nodesOf } from './expressionRules.js';
 
 /** Throws when it would take more than `steps`. */
 export type Run = (context: Record<string, unknown>, steps: number) => unknown;
 
-export const firstLine = (error: unknown): string => (error instanceof Error ? error.message : String(error)).split('\n')[0]!;
+export const firstLine = (error: unknown): string => reasonOf(error).split('\n')[0]!;
 /** Characters of a fault. */
 const MAX_FAULT = 256;
 const HALF_CHARACTER = /\p{Surrogate}/gu;

@@ -1,9 +1,8 @@
 // The webhook server's configuration, from its command line; what is wrong is said in one line and ends the program with code 2.
-import { existsSync } from 'node:fs';
 import { Command, InvalidArgumentError } from 'commander';
 import { parseUrl } from '../api/parseUrl.js';
 import { VERSION } from '../api/version.js';
-import { readGenesisFile } from '../chain/client/genesisFile.js';
+import { genesisFile, readable } from '../chain/client/fileFlags.js';
 import type { Genesis } from '../chain/types.js';
 import { OPERATOR_USER } from './ownObjects.js';
 import type { ServiceReference } from './register.js';
@@ -43,17 +42,6 @@ function port(text: string): number {
   const value = Number(text);
   if (!Number.isInteger(value) || value < 1 || value > 65_535) throw new InvalidArgumentError('must be a port from 1 to 65535');
   return value;
-}
-function readable(text: string): string {
-  if (!existsSync(text)) throw new InvalidArgumentError('there is no such file');
-  return text;
-}
-function genesisFile(text: string): Genesis {
-  try {
-    return readGenesisFile(text);
-  } catch (error) {
-    throw new InvalidArgumentError(`is no genesis file: ${(error as Error).message}`);
-  }
 }
 const names = (text: string): string[] =>
   text

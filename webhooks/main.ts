@@ -5,6 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { CommanderError } from 'commander';
 import { createHealthServer } from '../api/healthServer.js';
 import { listen } from '../api/listen.js';
+import { reasonOf } from '../api/reasonOf.js';
 import { createChainClient } from '../chain/client/chainClient.js';
 import { LONG_RUNNING } from '../chain/client/timing.js';
 import { ChainError } from '../chain/client/chainError.js';
@@ -37,7 +38,6 @@ const LOOKUP_MS = 8_000;
 const LAST_ANSWERS_MS = 8_000;
 
 const badConfig = (message: string) => new ConfigError(message);
-const reasonOf = (error: unknown) => (error instanceof Error ? error.message : String(error));
 
 function openApi(kubeconfig: string | undefined, options?: KubeApiOptions): KubeApi {
   try {

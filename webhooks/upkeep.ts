@@ -2,6 +2,7 @@
 import type { Server } from 'node:https';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Gate } from '../api/gate.js';
+import { reasonOf } from '../api/reasonOf.js';
 import { backoffMs } from '../kube/backoff.js';
 import type { KubeApi } from '../kube/kubeApi.js';
 import type { CheckContext } from './checks/check.js';
@@ -22,8 +23,6 @@ const RETRY = { baseMs: 500, maxMs: 10_000, random: Math.random };
 const SPREAD_MS = 3_000;
 /** Changes that wait for their receipts while no validators answer. */
 const MOST_UNRECORDED = 16;
-
-const reasonOf = (error: unknown) => (error instanceof Error ? error.message : String(error));
 
 /** How the API server reaches this process; undefined when nothing is registered. */
 const addressIn = ({ register, registerService }: WebhookConfig): Reachable['at'] | undefined => register ?? registerService;

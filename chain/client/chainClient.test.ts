@@ -1,6 +1,7 @@
 // The client goes on while validators are down, slow or broken, and says who is missing when it cannot.
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { silentLogger } from './clientLogger.js';
+import { code } from './testing/errorCode.js';
 import type { Fault } from './testing/fakeValidator.js';
 import { FakeNetwork } from './testing/network.js';
 import { reconcileReport as report } from './testing/reconcileReport.js';
@@ -13,8 +14,6 @@ beforeEach(async () => {
   network = await new FakeNetwork().start();
 });
 afterEach(() => network.stop());
-const code = (expected: string, message = /./) =>
-  expect.objectContaining({ code: expected, message: expect.stringMatching(message) as string }) as Error;
 
 describe('faults of validators', () => {
   it.each<Fault>(['hang', 'close', 'garbage', 'oversized', 'error'])('%s: reads, writes and blocks go on with three of four', async (fault) => {

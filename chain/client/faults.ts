@@ -1,4 +1,5 @@
 // What came of asking a validator where no answer did, and the one error that such faults of several make.
+import { reasonOf } from '../../api/reasonOf.js';
 import { ChainError } from './chainError.js';
 import { GONE, reasonIn, TransportError, type Answer } from './transport.js';
 
@@ -28,7 +29,7 @@ export function bodyOf({ status, body }: Answer): unknown {
 
 export function faultOf({ url }: { url: string }, error: unknown): Fault {
   // A copy: a slice would keep the whole text in memory.
-  const fault = Buffer.from((error instanceof Error ? error.message : String(error)).slice(0, LONGEST_FAULT)).toString();
+  const fault = Buffer.from(reasonOf(error).slice(0, LONGEST_FAULT)).toString();
   return { endpoint: url, kind: kindOf(error), fault };
 }
 

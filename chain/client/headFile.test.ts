@@ -5,6 +5,7 @@ import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { testCertificate, testHeader, testValidators } from '../../receipts/testing/testValidators.js';
 import { validatorsHash } from '../../receipts/validatorSet.js';
+import { code } from './testing/errorCode.js';
 import type { FakeChain } from './testing/fakeChain.js';
 import { FakeNetwork } from './testing/network.js';
 import { strangersChain } from './testing/strangers.js';
@@ -14,8 +15,6 @@ beforeEach(async () => {
   network = await new FakeNetwork().start();
 });
 afterEach(() => network.stop());
-const code = (expected: string, message = /./) =>
-  expect.objectContaining({ code: expected, message: expect.stringMatching(message) as string }) as Error;
 
 describe('a saved head', () => {
   let folder: string;

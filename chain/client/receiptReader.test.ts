@@ -7,6 +7,7 @@ import { validatorsHash } from '../../receipts/validatorSet.js';
 import type { Validators } from './askValidators.js';
 import { KnownSets } from './knownSets.js';
 import { ReceiptReader } from './receiptReader.js';
+import { code } from './testing/errorCode.js';
 import { FakeNetwork } from './testing/network.js';
 import { reconcileReport as report } from './testing/reconcileReport.js';
 import { DEFAULT_TIMING } from './timing.js';
@@ -16,8 +17,6 @@ beforeEach(async () => {
   network = await new FakeNetwork().start();
 });
 afterEach(() => network.stop());
-const code = (expected: string, message = /./) =>
-  expect.objectContaining({ code: expected, message: expect.stringMatching(message) as string }) as Error;
 
 describe('receipts', () => {
   const object = { kind: 'Pod', namespace: 'shop', name: 'cart', uid: '' };

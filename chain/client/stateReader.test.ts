@@ -1,5 +1,6 @@
 // State is believed with its proof under a certified header and not otherwise, whatever validators answer.
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { code } from './testing/errorCode.js';
 import { strangersState } from './testing/strangers.js';
 import { FakeNetwork } from './testing/network.js';
 
@@ -8,8 +9,6 @@ beforeEach(async () => {
   network = await new FakeNetwork().start();
 });
 afterEach(() => network.stop());
-const code = (expected: string, message = /./) =>
-  expect.objectContaining({ code: expected, message: expect.stringMatching(message) as string }) as Error;
 
 describe('state', () => {
   it('is read with its proof: values and absence', async () => {

@@ -11,6 +11,7 @@ import { EndpointPool } from './endpointPool.js';
 import { HeaderChain } from './headerChain.js';
 import { PendingResults } from './pendingResults.js';
 import { Submitter } from './submitter.js';
+import { code } from './testing/errorCode.js';
 import { FakeValidator } from './testing/fakeValidator.js';
 import { FakeNetwork } from './testing/network.js';
 import { reconcileReport as report } from './testing/reconcileReport.js';
@@ -21,8 +22,6 @@ beforeEach(async () => {
   network = await new FakeNetwork().start();
 });
 afterEach(() => network.stop());
-const code = (expected: string, message = /./) =>
-  expect.objectContaining({ code: expected, message: expect.stringMatching(message) as string }) as Error;
 
 describe('what another has signed', () => {
   const handOn = async (endpoints = network.endpoints) => (await network.startedClient({ key: undefined, endpoints })).handOn('case.open', network.chain.transaction('case.open'));

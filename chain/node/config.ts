@@ -1,12 +1,13 @@
 // A validator's home directory, read and checked once: its key, the genesis document, addresses and limits.
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { reasonOf } from '../../api/reasonOf.js';
 import { readJsonFile } from '../../api/textFile.js';
 import { array, integer, literal, object, ShapeError, text, type Shape } from '../../receipts/shape.js';
 import type { SetStep } from '../../receipts/types.js';
 import { genesisHash, validateGenesis } from '../ledger/genesis.js';
 import type { Genesis } from '../types.js';
-import { NodeError, reasonOf } from './nodeError.js';
+import { NodeError } from './nodeError.js';
 import { loadValidatorKeys, type ValidatorKeys } from '../client/keyFile.js';
 
 const LOG_LEVELS = ['error', 'warn', 'info', 'debug'] as const;

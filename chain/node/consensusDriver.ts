@@ -1,5 +1,6 @@
 // Runs the consensus core: one event at a time, its effects carried out in order; a vote leaves only after its record is durable.
 import { performance } from 'node:perf_hooks';
+import { reasonOf } from '../../api/reasonOf.js';
 import { noteCertificate } from '../../receipts/certificates.js';
 import type { Certificate, ValidatorSet } from '../../receipts/types.js';
 import { proposerOf } from '../consensus/consensusState.js';
@@ -10,7 +11,7 @@ import type { Block } from '../types.js';
 import { endAfter } from './blockTime.js';
 import { MAX_CLOCK_AHEAD_MS, type ChainState, type ExecutedBlock } from './chainState.js';
 import type { Channel } from './links/channels.js';
-import { NodeError, reasonOf } from './nodeError.js';
+import { NodeError } from './nodeError.js';
 import { encodePeerMessage } from './peerMessages.js';
 import type { ProposalMaker } from './proposalMaker.js';
 import { readAhead } from './readAhead.js';

@@ -53,8 +53,3 @@ export class NodeError extends Error {
 export function keyUsedElsewhere(how: string): NodeError {
   return new NodeError('KeyUsedElsewhere', `${how}; two that vote with one key contradict each other and are slashed. Stop one of them, and start this one only when the other will not come back`);
 }
-
-/** The message of anything thrown. */
-export function reasonOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
-}

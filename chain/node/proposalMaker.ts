@@ -1,6 +1,7 @@
 // Makes the block that this validator proposes: a moment's gathering, the verdicts that placements rest on, then what waits of each sender in turn, executed as far as the time goes.
 import { performance } from 'node:perf_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { reasonOf } from '../../api/reasonOf.js';
 import { keyOfText } from '../../crypto/keyOfText.js';
 import { PATIENCE_MS } from '../patience.js';
 import { selectTransactions } from '../ledger/selectTransactions.js';
@@ -8,7 +9,6 @@ import { stateKeys } from '../types.js';
 import { shareTime } from './blockTime.js';
 import type { ChainState, ExecutedBlock } from './chainState.js';
 import type { Mempool, Waiting } from './mempool.js';
-import { reasonOf } from './nodeError.js';
 
 /** From the first transaction that waits to the proposal: others that come with it share the block. */
 const GATHER_MS = 1;

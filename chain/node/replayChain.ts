@@ -1,4 +1,5 @@
 // Re-derives a chain from its genesis document, or from the state of a certified block: every certificate verified, every block executed again, every root compared.
+import { reasonOf } from '../../api/reasonOf.js';
 import { SparseMerkleTree } from '../../crypto/sparseMerkleTree.js';
 import { headerHash } from '../../receipts/headerHash.js';
 import { MerkleFrontier } from '../../receipts/merkle/merkleFrontier.js';
@@ -12,7 +13,7 @@ import { SeenWindow } from '../ledger/seen/seenTransactions.js';
 import type { StateReader } from '../ledger/state.js';
 import { setInForce } from '../ledger/validators/validatorSets.js';
 import type { FinalisedBlock, Genesis } from '../types.js';
-import { NodeError, reasonOf } from './nodeError.js';
+import { NodeError } from './nodeError.js';
 
 export interface ReplayResult {
   height: number;

@@ -1,9 +1,10 @@
 // The process of one validator or relay: starts it, stops it on signals or when its parent is gone, and turns every end into an exit code.
+import { reasonOf } from '../../api/reasonOf.js';
 import { safeExit } from '../../api/safeExit.js';
 import type { NodeConfig } from './config.js';
 import { homeFiles } from './config.js';
 import { createLogger, type Logger } from './logger.js';
-import { NodeError, reasonOf } from './nodeError.js';
+import { NodeError } from './nodeError.js';
 import { Relay, type RelayConfig } from './relay/relay.js';
 import { reportState } from './stateReport.js';
 import { Validator } from './validator.js';

@@ -1,6 +1,7 @@
 // One validator, put together: storage, links, consensus, mempool, sync and the HTTP API; started and stopped as a whole.
 import type { Server } from 'node:http';
 import { hostAndPort } from '../../api/listen.js';
+import { reasonOf } from '../../api/reasonOf.js';
 import { VERSION } from '../../api/version.js';
 import { bls, blsFallbackReason } from '../../crypto/bls.js';
 import { sodium } from '../../crypto/sodium.js';
@@ -33,7 +34,7 @@ import type { Logger } from './logger.js';
 import { Mempool } from './mempool.js';
 import { listenForMetrics, NodeMetrics } from './metrics.js';
 import { Moment } from './moment.js';
-import { keyUsedElsewhere, NodeError, reasonOf } from './nodeError.js';
+import { keyUsedElsewhere, NodeError } from './nodeError.js';
 import { nodeStatus } from './nodeStatus.js';
 import { othersFaults } from './othersFaults.js';
 import { OwnReports } from './ownReports.js';
@@ -442,7 +443,7 @@ export class Validator {
   #fatal(error: unknown): void {
     if (this.#failed) return;
     this.#failed = true;
-    const known = error instanceof NodeError ? error : new NodeError('Unexpected', `unexpected: ${error instanceof Error ? error.message : String(error)}`, { cause: error });
+    const known = error instanceof NodeError ? error : new NodeError('Unexpected', `unexpected: ${reasonOf(error)}`, { cause: error });
     this.hooks.logger.error('the validator stops', { code: known.code, reason: known.message, stack: error instanceof Error ? error.stack : undefined });
     this.hooks.fatal(known);
   }

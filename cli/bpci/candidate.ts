@@ -2,9 +2,9 @@
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { hostAndPort, wildcardFor } from '../../api/listen.js';
+import { reasonOf } from '../../api/reasonOf.js';
 import { OBJECT_NAME } from '../../api/validate/labelSyntax.js';
 import { homeFiles, loadGenesis, type NodeFile } from '../../chain/node/config.js';
-import { reasonOf } from '../../chain/node/nodeError.js';
 import { createFile, disk, makeDirectory } from '../../chain/node/storage/durableFile.js';
 import { loadValidatorKeys } from '../../chain/client/keyFile.js';
 import { generateValidatorKeys, validatorOf } from '../../chain/node/validatorKeys.js';

@@ -1,5 +1,6 @@
 // What ends a command: one line and the exit code, 2 when the input is at fault.
 import { InvalidArgumentError } from 'commander';
+import { reasonOf } from '../../api/reasonOf.js';
 import { writeFault } from '../../api/textFile.js';
 import { ChainError } from '../../chain/client/chainError.js';
 import { NodeError } from '../../chain/node/nodeError.js';
@@ -18,7 +19,7 @@ export class CliError extends Error {
 
 /** Exit code and line for anything thrown. */
 export function endingOf(error: unknown): { exitCode: number; line: string } {
-  const message = (error instanceof Error ? error.message : String(error)).replaceAll('\n', ' ');
+  const message = reasonOf(error).replaceAll('\n', ' ');
   if (error instanceof CliError || error instanceof NodeError) return { exitCode: error.exitCode, line: message };
   if (error instanceof KubeError) return { exitCode: 1, line: `the API server refused, or did not answer: ${message}` };
   if (error instanceof InvalidArgumentError || (error instanceof ChainError && error.code === 'BadKeyFile')) return { exitCode: 2, line: message };

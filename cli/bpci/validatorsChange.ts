@@ -16,13 +16,11 @@ import { homeFiles, loadGenesis } from '../../chain/node/config.js';
 import { createFile, disk, replaceFile } from '../../chain/node/storage/durableFile.js';
 import { loadValidatorKeys } from '../../chain/client/keyFile.js';
 import type { NewValidator, UnsignedValidatorsChange, ValidatorsChange, ValidatorSetRecord } from '../../chain/types.js';
-import { inputName, readJsonInput } from '../readInput.js';
+import { inputName, readJsonInput, STANDARD_INPUT } from '../readInput.js';
 import { CliError } from './cliError.js';
 import { jsonBytes } from './jsonFile.js';
 import { submitted } from './submitTransaction.js';
 import { facts } from './table.js';
-
-const STANDARD_INPUT = '-';
 
 export interface ProposeFlags {
   /** Of the chain, the earliest first. */

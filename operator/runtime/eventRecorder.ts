@@ -5,6 +5,7 @@ import { describeError } from '../../kube/describeError.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
 import { isKubeError } from '../../kube/kubeError.js';
 import type { KubeObject } from '../../kube/kubeObject.js';
+import { microTime } from '../../kube/microTime.js';
 import { cutText } from '../../receipts/write/buildStatement.js';
 import type { Logger } from './logger.js';
 
@@ -25,8 +26,6 @@ interface Recorded {
 const NOTE_BYTES = 1_024;
 /** Kubernetes keeps events for an hour; a series that goes on is a new one then. */
 const SERIES_MS = 10 * 60_000;
-
-const microTime = () => new Date().toISOString().replace('Z', '000Z');
 
 export class EventRecorder {
   readonly #recorded = boundedCache<Recorded>(4_096, { ttl: SERIES_MS });

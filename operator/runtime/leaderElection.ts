@@ -1,6 +1,7 @@
 // One leader at a time by a Lease, as client-go does it: a lease counts as over when its record has not changed for its duration on our own clock,
 // or, sooner, when its holder's process is gone. A leader that is slow to renew it asks for a longer one.
 import { describeError } from '../../kube/describeError.js';
+import { microTime } from '../../kube/microTime.js';
 import type { HolderState, HolderWatch } from './holderWatch.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
 import { ifThere, isKubeError, KubeError } from '../../kube/kubeError.js';
@@ -64,8 +65,6 @@ export function nextLease(old: Lease | undefined, { name, namespace, identity, a
     },
   };
 }
-
-const microTime = () => new Date().toISOString().replace('Z', '000Z');
 
 export class LeaderElection {
   #observed: Observation = { lease: undefined, changedAt: 0 };

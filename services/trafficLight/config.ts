@@ -1,9 +1,8 @@
 // The traffic light's configuration, from its command line (the plan: traffic-light start); what is wrong is said in one line and ends the program with code 2.
-import { existsSync } from 'node:fs';
 import { Command, InvalidArgumentError } from 'commander';
 import { isHttpUrl } from '../../api/parseUrl.js';
 import { VERSION } from '../../api/version.js';
-import { readGenesisFile } from '../../chain/client/genesisFile.js';
+import { genesisFile, readable } from '../../chain/client/fileFlags.js';
 import type { Genesis } from '../../chain/types.js';
 
 /** real-time: a decision is recorded unless the request says otherwise; advisory: only where it asks for it. */
@@ -44,19 +43,6 @@ function oneOf<const T extends string>(allowed: readonly T[]) {
     if (!(allowed as readonly string[]).includes(text)) throw new InvalidArgumentError(`must be one of ${allowed.join(', ')}`);
     return text as T;
   };
-}
-
-function readable(file: string): string {
-  if (!existsSync(file)) throw new InvalidArgumentError('there is no such file');
-  return file;
-}
-
-function genesisFile(file: string): Genesis {
-  try {
-    return readGenesisFile(file);
-  } catch (error) {
-    throw new InvalidArgumentError(`is no genesis file: ${(error as Error).message}`);
-  }
 }
 
 /** Throws CommanderError. */

@@ -6,6 +6,7 @@ import { limitServer } from '../../api/limitServer.js';
 import { http, KEEP_ALIVE_MS } from '../../api/http.js';
 import { listen } from '../../api/listen.js';
 import { oneAtATime } from '../../api/oneAtATime.js';
+import { reasonOf } from '../../api/reasonOf.js';
 import { createChainClient } from '../../chain/client/chainClient.js';
 import { LONG_RUNNING } from '../../chain/client/timing.js';
 import { ChainError } from '../../chain/client/chainError.js';
@@ -20,8 +21,6 @@ import { createMetrics } from './metrics.js';
 const ASK_SERVICE_MS = 1_000;
 const LIMITS = { maxHeaderSize: 16_384, headersTimeout: 5_000, requestTimeout: 15_000, connectionsCheckingInterval: 5_000, keepAliveTimeout: KEEP_ALIVE_MS };
 const MAX_CONNECTIONS = 1_024;
-
-const reasonOf = (error: unknown) => (error instanceof Error ? error.message : String(error));
 
 /** Whether a service that was named answers; decisions do not depend on it. */
 async function reachable(url: string | undefined): Promise<string> {

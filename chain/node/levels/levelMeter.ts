@@ -1,6 +1,7 @@
 // Measures the service levels of other validators that no block time shows, by what reaches this one: votes, cosignatures and answers; each hour it states what was missed (agreement 6).
 import { isDeepStrictEqual } from 'node:util';
 import { LRUCache } from 'lru-cache';
+import { reasonOf } from '../../../api/reasonOf.js';
 import type { Ed25519KeyPair } from '../../../crypto/ed25519.js';
 import { faulty } from '../../../receipts/quorum.js';
 import { predicateIn } from '../../../receipts/predicateIn.js';
@@ -15,7 +16,6 @@ import { receiptBundle } from '../api/receiptRoutes.js';
 import type { ChainState, ExecutedBlock } from '../chainState.js';
 import type { ReporterHooks } from '../evidenceReporter.js';
 import { MAX_MESSAGE_BYTES } from '../links/channels.js';
-import { reasonOf } from '../nodeError.js';
 import { sendOwn } from '../ownTransaction.js';
 import { HourSamples, measure } from './measureLevels.js';
 import { challengeOf, SPOILT } from './receiptChallenges.js';

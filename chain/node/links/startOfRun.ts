@@ -1,8 +1,9 @@
 // When this run began, by which the others tell two runs of one validator apart: later than every run before it, though the clock was set back.
 import { randomInt } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
+import { reasonOf } from '../../../api/reasonOf.js';
 import { utf8 } from '../../../crypto/encoding.js';
-import { NodeError, reasonOf } from '../nodeError.js';
+import { NodeError } from '../nodeError.js';
 import { disk, replaceFile } from '../storage/durableFile.js';
 
 /** Two copies of one data directory must not come to the same time. */

@@ -1,6 +1,7 @@
 // Fetches the missing parts of one snapshot from several peers at once: each is checked as it comes, and what one does not give comes from another.
+import { reasonOf } from '../../../api/reasonOf.js';
 import { settlesWithin } from '../../../api/settlesWithin.js';
-import { NodeError, reasonOf } from '../nodeError.js';
+import { NodeError } from '../nodeError.js';
 import type { IncomingSnapshot } from './incomingSnapshot.js';
 import { PartSources, type Alone } from './partSources.js';
 import { wholePart } from './pieces.js';

@@ -1,7 +1,8 @@
 // The records of a snapshot by their keys, in little memory (a merge sort over files): its parts are cut by hash, and written as they come, each record would cost the store a page.
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import { NodeError, reasonOf } from '../nodeError.js';
+import { reasonOf } from '../../../api/reasonOf.js';
+import { NodeError } from '../nodeError.js';
 import type { StateRecord } from './manifest.js';
 
 /** In characters: what is sorted in memory, what is held of each such run while they are merged, and what is given at a time. */

@@ -1,9 +1,9 @@
 // All that a validator does about snapshots: makes them, drops the blocks that they replace, serves them, and fetches one when it is far behind.
+import { reasonOf } from '../../../api/reasonOf.js';
 import { setSteps } from '../api/validatorRoutes.js';
 import type { ChainState } from '../chainState.js';
 import { DEFAULT_KEEP, homeFiles, type NodeConfig } from '../config.js';
 import type { Logger } from '../logger.js';
-import { reasonOf } from '../nodeError.js';
 import { SnapshotMaker } from './makeSnapshot.js';
 import { hasHistory, SnapshotCatchUp, type CatchUpHooks } from './snapshotCatchUp.js';
 import { SnapshotFiles } from './snapshotFiles.js';

@@ -1,7 +1,8 @@
 // An append-only file whose appends resolve when they are durable; appends that meet share one durable write (group commit).
 // The file is longer than its content, by zeros: a sync that need not also record a new length takes a fifth of the time.
 import path from 'node:path';
-import { NodeError, reasonOf } from '../nodeError.js';
+import { reasonOf } from '../../../api/reasonOf.js';
+import { NodeError } from '../nodeError.js';
 import { disk as realDisk, DURABLE_WRITES, replaceFile, syncDirectory, writeFully, type Disk, type DiskFile } from './durableFile.js';
 import { encodeFrame, encodeLog, LOG_MAGIC, MAX_PAYLOAD_BYTES, parseLog } from './logFrames.js';
 

@@ -1,6 +1,7 @@
 // The write-ahead log of this validator's votes: a vote is durable here before it leaves, so that no restart ever contradicts one.
+import { reasonOf } from '../../../api/reasonOf.js';
 import { fromUtf8, utf8 } from '../../../crypto/encoding.js';
-import { NodeError, reasonOf } from '../nodeError.js';
+import { NodeError } from '../nodeError.js';
 import { AppendLog } from './appendLog.js';
 import type { Disk } from './durableFile.js';
 

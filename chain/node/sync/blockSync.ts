@@ -1,6 +1,7 @@
 // Fetches final blocks from other validators when this one is behind, one request at a time, another validator when one does not deliver.
+import { reasonOf } from '../../../api/reasonOf.js';
 import { whenLate } from '../../inflow.js';
-import { NodeError, reasonOf } from '../nodeError.js';
+import { NodeError } from '../nodeError.js';
 import type { SyncBlock } from '../peerMessages.js';
 import { OthersHeights } from './othersHeights.js';
 
