@@ -6,7 +6,7 @@ import { NoiseError } from './noiseError.js';
 export const MAX_MESSAGE_BYTES = 65_535;
 export const MAX_PLAINTEXT_BYTES = MAX_MESSAGE_BYTES - TAG_BYTES;
 /** Messages under one key; then rekey, or handshake anew. */
-export const MAX_MESSAGES_PER_KEY = 2 ** 32;
+const MAX_MESSAGES_PER_KEY = 2 ** 32;
 
 const NOTHING = new Uint8Array(0);
 const REKEY_NONCE = Buffer.from('00000000ffffffffffffffff', 'hex');

@@ -54,13 +54,13 @@ export const statementShape: Shape<Statement> = object({
 const base64 = (maxBytes: number): Shape<string> =>
   pattern(new RegExp(`^[A-Za-z0-9+/]{0,${Math.ceil(maxBytes / 3) * 4}}={0,2}$`), 'base64 with padding');
 
-export const envelopeShape: Shape<DsseEnvelope> = object({
+const envelopeShape: Shape<DsseEnvelope> = object({
   payloadType: literal(PAYLOAD_TYPE),
   payload: base64(MAX_STATEMENT_BYTES),
   signatures: array(object({ keyid: hex(32), sig: base64(64) }), 1, 64),
 });
 
-export const inclusionShape: Shape<InclusionProof> = object({
+const inclusionShape: Shape<InclusionProof> = object({
   leafIndex: integer(),
   treeSize: integer(1),
   path: array(hex(32), 0, 53),

@@ -49,12 +49,8 @@ function settle(
     state.adopt(fork);
     return { effect };
   } catch (fault) {
-    if (fault instanceof Refusal) return { effect: refused(fault) };
+    if (fault instanceof Refusal) return { effect: { outcome: 'refused', code: fault.code, reason: fault.message } };
     // Its text may differ between versions of the runtime, so it stays out of the receipt.
     return { effect: { outcome: 'failed', code: 'InternalError', reason: 'the ledger could not execute this operation' }, fault };
   }
-}
-
-function refused({ code, message, details }: Refusal): Effect {
-  return { outcome: 'refused', code, reason: message, ...(details === undefined ? {} : { details }) };
 }

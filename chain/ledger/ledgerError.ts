@@ -115,7 +115,6 @@ export class Refusal extends Error {
   constructor(
     readonly code: RefusalCode,
     message: string,
-    readonly details?: unknown,
   ) {
     super(message);
   }

@@ -17,7 +17,7 @@ interface Own<T extends TransactionType> {
 }
 
 /** Raw; it can be executed up to the height `validUntil`. */
-export function ownTransaction<T extends TransactionType>(
+function ownTransaction<T extends TransactionType>(
   chainId: string,
   { publicKey: sender, privateKey }: Ed25519KeyPair,
   { type, payload, validUntil }: Own<T>,

@@ -33,7 +33,7 @@ const USED: [keyof ResourceUsage, string][] = [
 ];
 
 /** Measured and not measured alike. */
-export function usageText(usage: ResourceUsage | null): string {
+function usageText(usage: ResourceUsage | null): string {
   if (usage === null) return 'nothing was measured';
   return USED.map(([member, unit]) => (usage[member] === undefined ? `${unit}: not measured` : `${usage[member]} ${unit}`)).join(', ');
 }

@@ -18,7 +18,7 @@ interface Kept {
 
 const SECRETS = `/api/v1/namespaces/${PERSONAL_NAMESPACE}/secrets`;
 
-export async function keptNames(cluster: Pick<ClusterReader, 'get'>): Promise<Kept[]> {
+async function keptNames(cluster: Pick<ClusterReader, 'get'>): Promise<Kept[]> {
   const list = await cluster.get<SecretList>(`${SECRETS}?labelSelector=${encodeURIComponent(`${PERSONAL_LABEL}=true`)}`);
   // Every API server has a list, if of nothing. Without one nobody may hear that a name was erased.
   if (!list) throw new CliError("the kubeconfig's server has no list of Secrets: is it an API server?");

@@ -13,7 +13,7 @@ export const BEFORE_ANNOTATION = 'runtime.enc.metanode.io/before';
 /** On the old pod of a move: when it began, RFC 3339. */
 export const SINCE_ANNOTATION = 'runtime.enc.metanode.io/since';
 /** On the old pod of a move that began while others of its ReplicaSet were under way: a new pod that serves may be in the place of one of those. */
-export const BESIDE_ANNOTATION = 'runtime.enc.metanode.io/beside';
+const BESIDE_ANNOTATION = 'runtime.enc.metanode.io/beside';
 /** A quarter of a ReplicaSet is moved at a time, as a Deployment is rolled out (maxSurge); but no more than these, for each is looked at whenever a pod changes. */
 const MOVED_AT_ONCE = { share: 0.25, most: 16 };
 /** So long the pod that is to take its place has to be ready; then what the old one may not do ends anyway. */

@@ -34,7 +34,7 @@ export interface SeenInstructed<R extends Instructed, Record> {
   refused: Refused | undefined;
 }
 
-export function planInstructed<R extends Instructed, Record>({ isOpen }: Pick<InstructedParts<R, Record>, 'isOpen'>, seen: SeenInstructed<R, Record>): Plan {
+function planInstructed<R extends Instructed, Record>({ isOpen }: Pick<InstructedParts<R, Record>, 'isOpen'>, seen: SeenInstructed<R, Record>): Plan {
   const { object, id, record, waiting, refused } = seen;
   if (object.metadata.deletionTimestamp !== undefined) return quiet('it is being deleted; what is on the chain stays there');
   if (id === undefined) return quiet('a draft: nobody has signed it');

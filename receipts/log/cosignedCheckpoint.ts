@@ -10,7 +10,7 @@ interface Key {
 }
 
 /** Note key name of one validator: its address, percent-encoded where a note could not hold it. */
-export function cosignerName(chainId: string, address: string): string {
+function cosignerName(chainId: string, address: string): string {
   return `${logOrigin(chainId)}/${encodeURIComponent(address)}`;
 }
 

@@ -9,25 +9,3 @@ export interface LogStorage {
   readEntry(index: number): Uint8Array | undefined;
   writeEntry(index: number, entry: Uint8Array): void;
 }
-
-/** Keeps the log in memory: for tests and simulations. */
-export class MemoryLogStorage implements LogStorage {
-  readonly tiles = new Map<string, Uint8Array>();
-  readonly entries = new Map<number, Uint8Array>();
-
-  readTile(level: number, index: number): Uint8Array | undefined {
-    return this.tiles.get(`${level}/${index}`);
-  }
-
-  writeTile(level: number, index: number, hashes: Uint8Array): void {
-    this.tiles.set(`${level}/${index}`, hashes.slice());
-  }
-
-  readEntry(index: number): Uint8Array | undefined {
-    return this.entries.get(index);
-  }
-
-  writeEntry(index: number, entry: Uint8Array): void {
-    this.entries.set(index, entry.slice());
-  }
-}

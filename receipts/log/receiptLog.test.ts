@@ -5,8 +5,8 @@ import { fromHex, toHex, utf8 } from '../../crypto/encoding.js';
 import { verifyConsistency } from '../merkle/consistencyProof.js';
 import { rootFromInclusion } from '../merkle/inclusionProof.js';
 import { leafHash, merkleRoot } from '../merkle/treeHash.js';
+import { MemoryLogStorage } from '../testing/memoryLogStorage.js';
 import { decodeEntryBundle, encodeEntryBundle } from './entryBundle.js';
-import { MemoryLogStorage } from './logStorage.js';
 import { ReceiptLog } from './receiptLog.js';
 import { parseTilePath, tilePath, type TileAddress } from './tilePath.js';
 

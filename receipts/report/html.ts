@@ -5,7 +5,7 @@ import { HISTORY_FILE, isoTime, NOT_SHOWN, receiptFile, reportTitle, type Report
 
 const ESCAPES: Record<string, string> = { '&': '&amp;', '<': '&lt;', '>': '&gt;', '"': '&quot;', "'": '&#39;' };
 /** What cannot be seen, or turns around the text that follows, is shown by its number. */
-export const escapeHtml = (text: string): string =>
+const escapeHtml = (text: string): string =>
   text.replace(/[&<>"']|\p{Default_Ignorable_Code_Point}/gu, (character) => ESCAPES[character] ?? `U+${character.codePointAt(0)!.toString(16).toUpperCase().padStart(4, '0')}`);
 
 const STYLE = `body{font:16px/1.5 system-ui,sans-serif;max-width:64rem;margin:2rem auto;padding:0 1rem;color:#1b1b1b}

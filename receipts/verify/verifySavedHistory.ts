@@ -33,7 +33,7 @@ export const provedAnswerMembers = {
   value: nullable(text(0, MAX_RECORD_TEXT)),
   proof: object({ siblings: array(hex(32), 0, 256) }, { leaf: object({ path: hex(32), valueHash: hex(32) }) }),
 };
-export const savedHistoryShape: Shape<SavedHistory> = object({
+const savedHistoryShape: Shape<SavedHistory> = object({
   version: literal(1),
   chainId: chainIdShape,
   scope: text(1, 1_024),

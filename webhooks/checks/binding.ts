@@ -55,7 +55,7 @@ function carriedOf({ labels = {}, annotations = {} }: NonNullable<Binding['metad
 const MOST_CARRIED_BYTES = 4_096;
 
 /** '' uid: the API server would bind whichever pod has the name by then. */
-export function bindingGuards({ namespace, name, byOperator }: { namespace: string; name: string; byOperator: boolean }, { metadata, target }: Binding, decision: CertifiedPlacement | undefined): Violation[] {
+function bindingGuards({ namespace, name, byOperator }: { namespace: string; name: string; byOperator: boolean }, { metadata, target }: Binding, decision: CertifiedPlacement | undefined): Violation[] {
   if (!metadata?.uid)
     return [
       guard('BindingWithoutUid', `metadata.uid of the Binding is missing, so no certified decision can be looked up for it`, LET_THE_SCHEDULER),

@@ -71,7 +71,7 @@ export function caseDeadline(state: Overlay, block: BlockContext, id: string): S
   }
 }
 
-export function askForPanel(state: Overlay, block: BlockContext, record: CaseRecord): CaseRecord {
+function askForPanel(state: Overlay, block: BlockContext, record: CaseRecord): CaseRecord {
   const drawHeight = block.height + DRAW_AFTER;
   schedule(state, { height: drawHeight }, DRAW_DUE, record.id);
   return enter(state, block, { ...record, panel: [], drawHeight, draws: record.draws + 1 }, 'Drawing', block.timestamp + block.parameters.drawMs);

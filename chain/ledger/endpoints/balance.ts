@@ -7,7 +7,7 @@ const SHORTEST_MICROS = 100;
 /** Microseconds whose inverse is one; larger than any latency that a beat may state. */
 const SCALE = 1_000_000_000_000;
 
-export const isUsable = ({ healthStatus, lastHeartbeat }: EndpointRecord, now: number): boolean =>
+const isUsable = ({ healthStatus, lastHeartbeat }: EndpointRecord, now: number): boolean =>
   healthStatus === 'Healthy' && now - lastHeartbeat <= ENDPOINT_SILENT_MS;
 
 /** In inverse proportion to latency, largest remainders rounded up; at least 1 each. Empty when none is usable. Endpoints in any order, at most 1,000 usable. */

@@ -16,7 +16,7 @@ export function leaseOf(state: Overlay, podUid: string): LeaseRecord | undefined
 }
 
 /** What a day of it costs at most, µBPI, rounded up. */
-export function dayAhead({ parameters }: BlockContext, bytes: number): number {
+function dayAhead({ parameters }: BlockContext, bytes: number): number {
   const { whole, rest } = workloadStorage(parameters, bytes, DAY_MS, '0');
   return whole + (rest === '0' ? 0 : 1);
 }

@@ -29,7 +29,7 @@ export interface OffenceReport {
 }
 
 /** Agreement 4.3: 5, 10, 15, 25, 50 %. */
-export function percentOf(parameters: Parameters, offence: Offence): number {
+function percentOf(parameters: Parameters, offence: Offence): number {
   return parameters[`${offence}Percent`];
 }
 

@@ -13,7 +13,7 @@ export const newValidator = shapeOf<NewValidator>()({ ...validatorMembers, addre
 
 const signature = shapeOf<ValidatorsChange['signatures'][number]>()({ validator: hex(32), signature: hex(64) });
 
-export const unsignedChangeMembers = {
+const unsignedChangeMembers = {
   expectedSetHash: hex(32),
   expectedSince: integer(),
   add: array(newValidator, 0, MAX_CHANGED),

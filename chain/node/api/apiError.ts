@@ -45,7 +45,7 @@ export class ApiError extends Error {
 }
 
 /** What express and its body parser throw; undefined for anything unexpected. */
-export function apiErrorOf(error: unknown): ApiError | undefined {
+function apiErrorOf(error: unknown): ApiError | undefined {
   if (error instanceof ApiError) return error;
   const { type, status, message, limit } = error as { type?: string; status?: number; message?: string; limit?: number };
   if (type === 'entity.too.large') return new ApiError('TooLarge', `the body is larger than ${limit ?? 0} bytes; send fewer transactions at once`);

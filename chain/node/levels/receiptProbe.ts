@@ -4,7 +4,7 @@ import type { StatedLevel } from '../../courtTypes.js';
 /** A receipt that nobody has: answered at once, with nothing. */
 export const NO_RECEIPT = '00'.repeat(32);
 /** What an answer counts that is none, or wrong, ms. */
-export const NO_ANSWER_MS = 60_000;
+const NO_ANSWER_MS = 60_000;
 
 export interface Question {
   receiptId: string;

@@ -121,7 +121,7 @@ export function logEdgeOf({ header: { height, logSize, logRoot }, edge }: Pick<S
 const nothing = (): void => undefined;
 
 /** Where a log of that size has unfinished tiles, and how many hashes each has. */
-export function edgeTiles(logSize: number): { level: number; index: number; width: number }[] {
+function edgeTiles(logSize: number): { level: number; index: number; width: number }[] {
   const tiles = [];
   for (let [level, count] = [0, logSize]; count > 0; level += 1, count = Math.floor(count / 256)) {
     if (count % 256 > 0) tiles.push({ level, index: Math.floor(count / 256), width: count % 256 });

@@ -176,7 +176,7 @@ export function questionsOf(manifests: readonly Manifest[], surroundings: Surrou
   });
 }
 
-export const OPERATOR_ANNOTATION = 'enc.metanode.io/operator';
+const OPERATOR_ANNOTATION = 'enc.metanode.io/operator';
 
 /** The ledger has the committed place under the cluster's names too, and no zone where none is committed. */
 const heardOf = ({ [LABELS.zone]: _zone, ...labels }: Record<string, string>, { name, region, zone }: Pick<NodeFacts, 'name' | 'region' | 'zone'>) =>
