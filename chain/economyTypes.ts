@@ -128,7 +128,7 @@ export interface HourRecord {
   failedRounds: number;
 }
 
-/** Exact fees below 1 µBPI and by time: the rest that was not charged yet, in each fee's own unit (feeUnits). */
+/** Exact fees below 1 µBPI and by time: the rest that was not charged yet, in each fee's own unit (ledger/fees/metering.ts). */
 export interface FeeMeter {
   account: string;
   /** Bytes of receipts that the account has caused; since protocol version 2 of its transactions as well. */

@@ -207,7 +207,7 @@ export interface UnsignedValidatorsChange {
   reason: string;
 }
 export interface ValidatorsChange extends UnsignedValidatorsChange {
-  /** `validator` = Ed25519 public key of a member of the set in force; signature over validatorsChangeMessage, hex. */
+  /** `validator` = Ed25519 public key of a member of the set in force; signature over changeMessage, hex. */
   signatures: { validator: string; signature: string }[];
 }
 

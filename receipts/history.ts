@@ -7,7 +7,7 @@ import type { ReceiptObject, ReceiptPredicate } from './types.js';
 export interface HistoryRecord {
   /** Receipts so far. */
   count: number;
-  /** historyHead of the last one, hex. */
+  /** As extendHistory made it of the last one, hex. */
   head: string;
 }
 

@@ -1,3 +1,4 @@
+// Reads a receipt's predicate out of a statement that is trusted already.
 import { parseJson } from '../crypto/parseJson.js';
 import type { ReceiptPredicate, Statement } from './types.js';
 
