@@ -76,11 +76,12 @@ describe('the key that receipts name where the ledger acted by itself', () => {
   /** It is a point of small order: without a secret, one of four signatures fits. */
   function forged(): string {
     const points = ['01'.padEnd(64, '0'), `ec${'ff'.repeat(30)}7f`, '0'.repeat(64), '80'.padStart(64, '0')];
-    for (;;) {
+    for (let tries = 0; tries < 200; tries++) {
       const body = chain.body('bank', 'fees.settle', samplePayloads['fees.settle'](), { sender: LEDGER_ACTOR });
       const raw = points.map((point) => encodeTransaction({ body, signature: point + '0'.repeat(64) })).find((one) => !(new TransactionReader().read(one) instanceof LedgerError));
       if (raw !== undefined) return raw;
     }
+    throw new Error('no signature of small order is taken');
   }
 
   it('sends nothing, though anybody can sign for it, and open an account under it', () => {
