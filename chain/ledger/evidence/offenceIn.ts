@@ -35,7 +35,7 @@ export function offenceIn(state: StateReader, { chainId, height }: { chainId: st
 
 const EVIDENCE = 'evidence is a transaction of this chain with a verdict that replay contradicts, or with a forged attestation';
 
-/** Of a sender without that role, it is refused whatever it says: anybody could make up such offences, and the work of replaying them. */
+/** A commitment or verdict is refused whatever it says, if its sender lacks the role: anybody could make up such offences, and the work of replaying them. */
 const hasRoleFor = (state: StateReader, { type, sender }: SignedTransaction['body']) =>
   (recordAt<AccountRecord>(state, stateKeys.account(sender))?.roles ?? []).includes(type === 'node.commit' ? 'node-operator' : 'webhook');
 
