@@ -2,7 +2,7 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ChainError, reasonCodeOf } from '../chain/client/chainError.js';
-import { isPolicyRace } from '../chain/client/refusals.js';
+import { isPolicyRace, OF_ITS_FORM } from '../chain/client/refusals.js';
 import type { ChainClient } from '../chain/client/types.js';
 import { KubeError } from '../kube/kubeError.js';
 import { evaluate } from '../policy/evaluate.js';
@@ -15,7 +15,7 @@ import { registrationFor, type Registration } from './registry.js';
 import { inTime, withoutWaiting } from './withoutWaiting.js';
 
 /** Codes that blame what the request holds, which trying again does not change. */
-const UNRECORDABLE = new Set(['Malformed', 'TooLarge', 'TooNew', 'AdmissionConflict']);
+const UNRECORDABLE = new Set([...OF_ITS_FORM, 'AdmissionConflict']);
 const ATTEMPTS = 2;
 const RACE_PATIENCE_MS = 2_000;
 const LOOK_EVERY_MS = 20;

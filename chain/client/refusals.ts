@@ -6,6 +6,8 @@ import { mostCommon } from './mostCommon.js';
 export const PASSING: ReadonlySet<string> = new Set(['UnknownPolicyHeight', 'TooFarAhead', 'MempoolFull', 'MempoolSenderFull', 'UnknownSender']);
 /** Said of the validator, not of the transaction. */
 export const OF_ITSELF: ReadonlySet<string> = new Set(['Internal', 'NotAValidator', 'MempoolFull', 'TooFarAhead', 'Busy', 'RateLimited']);
+/** Said of the payload, whoever sends it: no block takes that. */
+export const OF_ITS_FORM: ReadonlySet<string> = new Set(['Malformed', 'TooLarge', 'TooNew']);
 const POLICY_RACE: ReadonlySet<string> = new Set(['VerdictMismatch', 'UnknownPolicyHeight', 'StalePolicyHeight']);
 
 const passes = (refusal?: Refusal): boolean => refusal !== undefined && (PASSING.has(refusal.code) || OF_ITSELF.has(refusal.code));

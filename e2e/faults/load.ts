@@ -1,5 +1,6 @@
 // Bounded load on all ways in: pods through admission to a node, flow decisions by the traffic light, and submissions to the chain; remembers everything that was acknowledged.
 import { setTimeout as sleep } from 'node:timers/promises';
+import { reasonOf } from '../../api/reasonOf.js';
 import { Gate } from '../../api/gate.js';
 import { createChainClient } from '../../chain/client/chainClient.js';
 import { loadKeyFile } from '../../chain/client/keyFile.js';
@@ -189,6 +190,6 @@ const fresh = (): Answers => ({ acknowledged: 0, refused: 0, why: new Map() });
 
 function refuse(answers: Answers, error: unknown): void {
   answers.refused++;
-  const why = (error instanceof Error ? error.message : String(error)).replaceAll(/load-\d+|[0-9a-f]{8,}|\d+/g, '…').slice(0, 160);
+  const why = reasonOf(error).replaceAll(/load-\d+|[0-9a-f]{8,}|\d+/g, '…').slice(0, 160);
   answers.why.set(why, (answers.why.get(why) ?? 0) + 1);
 }

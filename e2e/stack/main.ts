@@ -3,6 +3,7 @@ import { spawn } from 'node:child_process';
 import path from 'node:path';
 import { Command, CommanderError } from 'commander';
 import { readFileSync } from 'node:fs';
+import { reasonOf } from '../../api/reasonOf.js';
 import { integer } from '../../cli/bpci/flags.js';
 import type { Cluster } from '../cluster/provider.js';
 import { withStory } from '../story/context.js';
@@ -88,6 +89,6 @@ try {
   await program.parseAsync();
 } catch (error) {
   if (error instanceof CommanderError) process.exit(error.exitCode === 0 ? 0 : 2);
-  console.error(error instanceof Error ? error.message : String(error));
+  console.error(reasonOf(error));
   process.exit(1);
 }

@@ -1,4 +1,5 @@
 // Polls until something is there, and says what was last seen when it never comes.
+import { reasonOf } from '../../api/reasonOf.js';
 
 const PAUSE_MS = { least: 150, most: 3_000 };
 
@@ -19,7 +20,7 @@ export async function waitFor<T>(
       const value = await probe();
       if (value !== undefined && value !== false) return value;
     } catch (error) {
-      last = error instanceof Error ? error.message : String(error);
+      last = reasonOf(error);
     }
     if (Date.now() > deadline) throw new Error(`${what}: not within ${timeoutMs / 1000} s${[seen(), last].filter(Boolean).map((s) => `; ${s}`).join('')}`);
     await new Promise((resolve) => setTimeout(resolve, everyMs ?? pauseAfter(Date.now() - began)));

@@ -1,6 +1,7 @@
 // Carries out a plan: transactions to the chain, finalizers and children to Kubernetes; stops at the first refusal.
 import type { ObjectMeta } from '../../api/objectMeta.js';
 import { ChainError, reasonCodeOf } from '../../chain/client/chainError.js';
+import { OF_ITS_FORM } from '../../chain/client/refusals.js';
 import type { ChainWriter } from '../ledger/chainWriter.js';
 import { addFinalizer, dropFinalizer } from '../runtime/finalizers.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
@@ -19,9 +20,6 @@ export interface Hands {
 
 /** The results of these say that nothing had to be changed. */
 const NO_CHANGE: readonly string[] = ['Unchanged', 'Absent'];
-
-/** Other refusals before a block are about the operator, or pass. */
-const OF_ITS_FORM: readonly string[] = ['Malformed', 'TooLarge', 'TooNew'];
 
 async function remove({ api }: Hands, { path }: ResourceType, { metadata: { name, namespace, uid } }: KubeObject): Promise<void> {
   try {
@@ -77,8 +75,8 @@ async function send({ chain }: Hands, step: TransactionStep, outcome: Outcome): 
     if (result.outcome === 'refused' || result.outcome === 'failed') outcome.refused = result;
     else if (!NO_CHANGE.includes(result.code)) outcome.actions.push(`${type}: ${result.code} at height ${result.height}`);
   } catch (error) {
-    // Whoever signed it may have made it so that no block takes it, to keep the others' out.
-    if (step.type !== 'instruction.carry' || !(error instanceof ChainError) || !OF_ITS_FORM.includes(reasonCodeOf(error))) throw error;
+    // Whoever signed it may have made it so that no block takes it, to keep the others' out. Other refusals are about the operator, or pass.
+    if (step.type !== 'instruction.carry' || !(error instanceof ChainError) || !OF_ITS_FORM.has(reasonCodeOf(error))) throw error;
     const { type: signed, signer, serial } = step.payload;
     outcome.refused = { code: reasonCodeOf(error), reason: `${signed} of ${signer} with serial ${serial}: ${error.details.refusal?.message}` };
   }

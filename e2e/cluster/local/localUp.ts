@@ -1,6 +1,7 @@
 // Brings a local cluster up, step by step; every step leaves alone what already is as it should be.
 import { mkdirSync, rmSync, symlinkSync } from 'node:fs';
 import path from 'node:path';
+import { reasonOf } from '../../../api/reasonOf.js';
 import { adminKubectl, type AdminKubectl } from '../adminKubectl.js';
 import { ensureBinaries, type BuildContext } from '../build/ensureBinaries.js';
 import { clusterBinaries, nodeBinaries, serviceBinaries } from '../build/tools.js';
@@ -53,7 +54,7 @@ const KUBECONFIG_USERS = ['admin', 'kube-controller-manager', 'kube-scheduler', 
 
 /** Without 'auto' the lack of a real node ends the command; with it the lack is said in one line. */
 function doWithoutRealNode(error: unknown, realNode: UpOptions['realNode'], log: Log): undefined {
-  const why = error instanceof Error ? error.message : String(error);
+  const why = reasonOf(error);
   if (realNode === true) throw new ClusterError('real-node-impossible', `real node: ${why}`, { cause: error });
   log(`real node: ${why.split('\n')[0]}; going on with kwok nodes only`);
 }

@@ -1,4 +1,5 @@
 // The story in a cluster that others use: every fact that needs neither another's key nor a program to be killed, each told on its own, and nothing left of it.
+import { reasonOf } from '../../../api/reasonOf.js';
 import { Refused, type StoryKind } from '../clusterAccess.js';
 import { isUntold, type CertifiedReceipt, type Fact, type Told } from '../fact.js';
 import { placementIsExplained, tenantIsReportedOn, verdictIsDecidedAgain } from '../facts/accounting.js';
@@ -56,7 +57,7 @@ const tellings = (agreementMs: number): Telling[] => [
 
 /** A refusal that is (also) by policies which others have in this cluster is theirs to make: no fact is wrong, it cannot be shown here. */
 function ended(story: InClusterStory, title: string, error: unknown): Told {
-  const reason = error instanceof Error ? error.message : String(error);
+  const reason = reasonOf(error);
   const theirs = error instanceof Refused ? foreignMembers(reason, story.client.policySet(), story.namespace) : [];
   return theirs.length === 0 ? { title, leftOut: false, reason } : { title, leftOut: true, reason: `this cluster's own ${theirs.join(', ')} would not let it in: ${reason}` };
 }
