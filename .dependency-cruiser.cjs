@@ -8,7 +8,7 @@ const may = {
   kube: ['api'],
   operator: ['kube', 'api', 'policy', 'receipts', 'chain/client', 'chain/types', 'chain/courtTypes', 'chain/governanceTypes', 'chain/instructionTypes'],
   // Of the ledger only the shape of a verdict's facts: a copy of its bounds would drift.
-  webhooks: ['kube', 'api', 'policy', 'receipts', 'chain/client', 'chain/types', 'chain/ledger/admission/admissionShapes'],
+  webhooks: ['kube', 'api', 'policy', 'receipts', 'chain/client', 'chain/types', 'chain/ledger/admission/admissionShapes', 'chain/ledger/court/courtShapes'],
   services: ['api', 'policy', 'receipts', 'chain/client', 'chain/types', 'chain/courtTypes'],
 };
 const forbidden = Object.entries(may).map(([folder, allowed]) => ({

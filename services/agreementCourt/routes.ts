@@ -17,7 +17,8 @@ import { readTransaction, relay } from './relay.js';
 export interface CourtContext {
   client: Pick<ChainClient, 'getState' | 'listState' | 'head'> & Courier;
   jurisdiction: string;
-  arbitrationThreshold: number;
+  /** In BPI, as last read from the ledger. */
+  arbitrationThreshold: () => Promise<number>;
   legalFrameworkVersion: string;
   /** It follows the chain. */
   ready: () => boolean;
@@ -86,7 +87,7 @@ export function courtRoutes(context: CourtContext): CourtRoute[] {
   };
 
   return [
-    { method: 'get', path: '/v1/status', summary: 'The court as it was started, and the head it has verified', handle: () => ({ jurisdiction, arbitrationThreshold, legalFrameworkVersion, chainId: client.head().chainId, height: client.head().height }) },
+    { method: 'get', path: '/v1/status', summary: 'The court, the threshold in force, and the head it has verified', handle: async () => ({ jurisdiction, arbitrationThreshold: await arbitrationThreshold(), legalFrameworkVersion, chainId: client.head().chainId, height: client.head().height }) },
     { method: 'get', path: '/v1/agreements', summary: 'Agreements ever deployed, each proved', handle: async () => (await list<AgreementRecord>('agreement/')).toSorted((a, b) => b.value.height - a.value.height).slice(0, MAX_LISTED).map(({ key, value }) => ({ hash: key.slice('agreement/'.length), ...value })) },
     { method: 'get', path: '/v1/agreements/{hash}', summary: 'One agreement by the hash its parties signed', handle: ({ path }) => agreementAt(path) },
     { method: 'post', path: '/v1/agreements', summary: 'Deploys an agreement: a signed agreement.deploy transaction', status: 202, handle: send('agreement.deploy', ofThisCourt) },

@@ -11,7 +11,7 @@ import { ChainError } from '../../chain/client/chainError.js';
 import type { Courier } from '../../chain/client/types.js';
 import type { CaseRecord } from '../../chain/courtTypes.js';
 import type { Genesis } from '../../chain/types.js';
-import { mustAgree } from './start.js';
+import { latestThreshold, mustAgree } from './start.js';
 import { serve, courtApplication } from './server.js';
 import { courtRoutes, type CourtContext } from './routes.js';
 
@@ -29,7 +29,7 @@ const context: CourtContext = {
     handOn,
   },
   jurisdiction: 'US-DE',
-  arbitrationThreshold: 200,
+  arbitrationThreshold: () => Promise.resolve(200),
   legalFrameworkVersion: 'v1.0',
   ready: () => true,
 };
@@ -217,5 +217,16 @@ describe('the threshold', () => {
     await mustAgree(at(), genesis, 200);
     await mustAgree(at(5_000_000), genesis, 5);
     await expect(mustAgree(at(5_000_000), genesis, 200)).rejects.toThrow('--arbitration-threshold 200: the ledger has 5 BPI');
+  });
+
+  it('follows a vote, and is the last one known while validators fail or are silent', async () => {
+    const getState = vi.fn(at(5_000_000).getState);
+    const threshold = latestThreshold({ getState } as never, {} as Genesis, 200);
+    expect(await threshold()).toBe(5);
+    getState.mockRejectedValueOnce(new ChainError('Unreachable', 'nobody answers'));
+    expect(await threshold()).toBe(5);
+    getState.mockClear().mockReturnValueOnce(new Promise(() => undefined));
+    expect(await Promise.all([threshold(), threshold()])).toEqual([5, 5]);
+    expect(getState).toHaveBeenCalledOnce();
   });
 });

@@ -1,6 +1,6 @@
 // The five kinds at apply: what their meaning forbids is refused where it is written, and what must stay in force stays.
 import { describe, expect, it } from 'vitest';
-import type { TrafficRuleSpec } from '../../api/index.js';
+import type { DisputeSpec, TrafficRuleSpec } from '../../api/index.js';
 import { sample } from '../../api/testing/samples.js';
 import { hashOfJson } from '../../chain/client/hashOfJson.js';
 import { admissionFacts } from '../../chain/ledger/admission/admissionShapes.js';
@@ -8,6 +8,7 @@ import { evaluate } from '../../policy/evaluate.js';
 import { aPolicy, aRule } from '../../policy/testing/builders.js';
 import type { AdmissionRequest } from '../admission/review.js';
 import { clusterSpec, policySet, resourceRequest, sovereigntySpec, testContext, yellowSpec } from '../testing/samples.js';
+import { disputeGuards } from './recordable.js';
 import { checkResource, checkStatus, warnOfMeaning } from './resource.js';
 
 const rule = sovereigntySpec.rules[0]!;
@@ -357,5 +358,32 @@ describe('what goes to the chain of a refusal has no password', () => {
     const facts = await checkResource(resourceRequest('TrafficRule', { ...yellow, obligations: [{ type: 'notify', parameters: { to: `${begin}@bank.example/hunter2` } }] }), testContext());
     expect(facts?.guards).toMatchObject([{ message: expect.stringContaining('to: "…" has a user or password in it') as string }]);
     expect(JSON.stringify(facts)).not.toContain('hunter2');
+  });
+});
+
+describe('a Dispute that its schema takes and the ledger would not', () => {
+  const signed = sample('Dispute').spec as DisputeSpec;
+  const { category, remedy, respondent, amount, claim } = signed;
+  const draft = { category, remedy, respondent, amount, claim };
+  const empty = { ...signed.filings![0]!, evidence: { type: 'receipt' as const } };
+  const faults = (spec: DisputeSpec, old?: DisputeSpec) => disputeGuards(spec, old).map(({ message }) => message);
+
+  it('is refused as a draft, before anybody signs it', async () => {
+    const guardsOf = async (spec: object) => (await checkResource(resourceRequest('Dispute', spec), testContext()))?.guards;
+    expect(await guardsOf(draft)).toEqual([]);
+    expect(await guardsOf({ ...draft, claim: 'ü'.repeat(2_049) })).toMatchObject([{ message: expect.stringMatching(/^spec\.claim is .*, expected a string of 1 to 4096 bytes/) }]);
+    expect(await guardsOf({ ...draft, evidence: [{ type: 'receipt' }] })).toMatchObject([{ message: expect.stringContaining('spec.evidence[0].bundle is missing') }]);
+  });
+
+  it('is refused by the filing or appeal', () => {
+    expect(faults(signed)).toEqual([]);
+    expect(faults({ ...signed, filings: [...signed.filings!, empty], appeals: [{ ...signed.appeals![0]!, grounds: 'ü'.repeat(2_049) }] }, signed)).toEqual([
+      expect.stringContaining('spec.filings[1].evidence.bundle is missing'),
+      expect.stringContaining('spec.appeals[0].grounds is'),
+    ]);
+  });
+
+  it('can still be added to if it was admitted so', () => {
+    expect(faults({ ...signed, filings: [...signed.filings!, empty] }, { ...signed, filings: [empty] })).toEqual([]);
   });
 });

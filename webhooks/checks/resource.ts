@@ -33,7 +33,7 @@ import { enforcementOf } from './enforcement.js';
 import { freedNamespaces } from './freedNamespaces.js';
 import { proposedErrors, sizeErrors } from './ledgerErrors.js';
 import { sizeGuards } from './podSize.js';
-import { recordable } from './recordable.js';
+import { disputeGuards, recordable } from './recordable.js';
 
 /** A verdict is on the chain for ever, and parts of a template can hold passwords. */
 const isPartOfTemplate = ({ path, value }: FieldError) => path.startsWith('spec.template') && typeof value === 'object' && value !== null;
@@ -144,6 +144,7 @@ async function questionOf(request: AdmissionRequest, context: CheckContext): Pro
   const form = shape.length > 0 ? shape : sizeErrors(resource);
   const errors = form.length > 0 ? form : meaningErrors(resource, old, context.client.chainId);
   if (errors.length > 0) return { guards: errors.map(fieldGuard) };
+  if (resource.kind === 'Dispute') return { guards: disputeGuards((resource as Dispute).spec, (old as Dispute | undefined)?.spec) };
   if ((resource.kind as Kind) === 'EncCluster') {
     const fault = enforcesFault(request.object?.metadata?.annotations);
     return { guards: [...(fault ? [guard('InvalidField', fault.message, fault.cure)] : []), ...(await freedNamespaces(request, context))] };
