@@ -66,3 +66,13 @@ it('is outlined as who it is, where, and what it holds there', () => {
   expect(outline).toMatchObject({ metadata: { uid: 'u', name: 'web', namespace: 'shop' }, spec: { nodeName: 'eu-1' }, status: { phase: 'Running' } });
   expect(heldByOthers([outline], ['example.com/gpu'])).toEqual({ cpuMillis: 500_000, memoryBytes: 2_000 * 2 ** 20, storageBytes: 0, pods: 1, extended: { 'example.com/gpu': 2_000 }, hostPorts: [80, 81, 82] });
 });
+
+it.each([['Infeasible', 1_000], ['Deferred', 8_000]])('holds, whole, lean or as an outline, after a resize that is %s: %i millicores', (reason, cpuMillis) => {
+  const resized: Pod = {
+    metadata: { name: 'db', namespace: 'shop', uid: 'u', generation: 2 },
+    spec: { nodeName: 'eu-1', containers: [{ name: 'db', resources: { requests: { cpu: '8' } } }] },
+    status: { conditions: [{ type: 'PodResizePending', status: 'True', reason, message: LONG }], containerStatuses: [{ name: 'db', allocatedResources: { cpu: '1' } }] },
+  };
+  expect([resized, leanPod(resized), outlineOf(leanPod(resized))].map((one) => heldByOthers([one], []).cpuMillis)).toEqual([cpuMillis, cpuMillis, cpuMillis]);
+  expect(excessOf(leanPod(resized))).toBe(0);
+});

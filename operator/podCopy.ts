@@ -5,16 +5,17 @@ import { having, only } from '../api/only.js';
 import { podSpecHash } from '../chain/client/podSpecHash.js';
 import { heapBytesOf, type Allowance } from '../kube/allowance.js';
 import type { InformerOptions } from '../kube/informer.js';
-import type { ContainerStatus, Pod } from '../kube/kubeObject.js';
-import { containerFacts } from '../policy/pod/containerFacts.js';
+import type { ContainerStatus, Pod, PodCondition } from '../kube/kubeObject.js';
+import { containerFacts, probeHostsOf } from '../policy/pod/containerFacts.js';
 import { extendedNames } from '../policy/pod/effectiveRequests.js';
+import { containersOf } from '../policy/pod/podFacts.js';
 import { MIRROR_ANNOTATION } from '../policy/pod/podGuards.js';
 import type { ContainerLike, PodSpecLike } from '../policy/pod/podLike.js';
-import { heldByOthers } from './node/heldByOthers.js';
+import { heldByOthers, isInfeasible } from './node/heldByOthers.js';
 
 interface PodCopy extends Pod {
   /** What is known of the parts that were dropped. `verdictBytes`: of the heap, what can be large in what it was admitted with. */
-  whole?: { annotationBytes: number; specHash: string | undefined; verdictBytes: number };
+  whole?: { annotationBytes: number; specHash: string | undefined; verdictBytes: number; namesProbeHost: boolean };
   isOutline?: true;
 }
 
@@ -37,6 +38,7 @@ const leanContainers = (containers: ContainerLike[]) => containers.map((one) => 
 const leanVolumes = (volumes: NonNullable<PodSpecLike['volumes']>) =>
   volumes.flatMap(({ name = '', persistentVolumeClaim, image, ephemeral }) => (persistentVolumeClaim || image || ephemeral ? having({ name, persistentVolumeClaim, image, ephemeral: ephemeral && {} }, (_, value) => value !== undefined) : []));
 const leanStatuses = (statuses: ContainerStatus[]) => statuses.map((one) => only(one, ['name', 'allocatedResources', 'resources', ...(one.state?.waiting ? ['state'] : [])]));
+const leanConditions = (all: PodCondition[]) => all.flatMap((one) => (CONDITIONS.includes(one.type) ? one : isInfeasible(one) ? only(one, ['type', 'status', 'reason']) : []));
 /** Anybody may add thousands to a pod that runs. */
 const leanOwners = (owners: OwnerReference[]) => owners.filter((owner, at) => (at < MOST_OWNERS || owner.controller) && isSmall(owner));
 const isOwnAnnotation = (key: string) => key.startsWith(`${GROUP}/`) || key.startsWith(`runtime.${GROUP}/`) || key === MIRROR_ANNOTATION;
@@ -58,6 +60,9 @@ export const annotationBytesOf = ({ whole, metadata }: PodCopy): number => whole
 /** Of its whole spec; undefined where that has to be read: once the pod is bound, or if it has no hash. */
 export const specHashOf = (pod: PodCopy): string | undefined => (pod.whole ? pod.whole.specHash : podSpecHash(pod));
 
+/** Whether a probe or hook has the kubelet call another host. Such pods are refused, but may be older than that rule. */
+export const namesProbeHost = ({ whole, spec }: PodCopy): boolean => whole?.namesProbeHost ?? containersOf(spec as PodSpecLike).some((one) => probeHostsOf(one).length > 0);
+
 export const isOutline = (pod: PodCopy): boolean => pod.isOutline === true;
 
 export function leanPod(pod: Pod): PodCopy {
@@ -67,9 +72,9 @@ export function leanPod(pod: Pod): PodCopy {
   const lean = changed(pod, {
     metadata: (metadata) => changed(metadata, { annotations: (all) => having(all, isOwnAnnotation), ownerReferences: leanOwners, finalizers: (all) => all.slice(0, 1) }),
     spec: (spec) => changed(spec as Pick<PodSpecLike, 'containers' | 'initContainers' | 'ephemeralContainers' | 'volumes'>, { containers: leanContainers, initContainers: leanContainers, ephemeralContainers: leanContainers, volumes: leanVolumes }),
-    status: (status) => changed(status, { conditions: (all) => all.filter(({ type }) => CONDITIONS.includes(type)), containerStatuses: leanStatuses, initContainerStatuses: leanStatuses }),
+    status: (status) => changed(status, { conditions: leanConditions, containerStatuses: leanStatuses, initContainerStatuses: leanStatuses }),
   });
-  return { ...lean, whole: { annotationBytes: annotationBytesOf(pod), specHash, verdictBytes } };
+  return { ...lean, whole: { annotationBytes: annotationBytesOf(pod), specHash, verdictBytes, namesProbeHost: namesProbeHost(pod) } };
 }
 
 /** As one container. */

@@ -3,6 +3,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { RUNTIME_LABELS } from '../../api/labels.js';
 import { isReady, type Pod } from '../../kube/kubeObject.js';
+import { leanPod } from '../podCopy.js';
 import { BEFORE_ANNOTATION, decide, MOVED_WITHIN_MS, SINCE_ANNOTATION } from './decide.js';
 import type { Judgement, Remedy } from './judge.js';
 
@@ -54,6 +55,7 @@ describe('decide', () => {
     ['restores what may run again', step(pod('a', { labels: { [RUNTIME_LABELS.cut]: 'true' } }), 'none'), { do: 'restore' }],
     ['stops', step(pod('a'), 'stop'), { do: 'stop' }],
     ['leaves a pod without a node alone', step(pod('a', { node: null }), 'stop'), { do: 'nothing' }],
+    ['removes one whose data the kubelet would carry on', step(leanPod({ ...pod('a'), spec: { nodeName: 'us-1', containers: [{ name: 'a', readinessProbe: { httpGet: { host: 'tenant.example' } } }] } }), 'cut'), { do: 'stop' }],
     ['removes what no NetworkPolicy reaches', step(onNodesNetwork(), 'cut'), { do: 'stop' }],
     ['removes what somebody’s NetworkPolicy would open', decide({ pod: pod('a'), judgement: judged('cut'), region: 'US', neighbours: [], now: NOW, openedBy: 'allow-all' }), { do: 'stop' }],
     ['leaves a pod that goes alone', step(goes(30), 'stop'), { do: 'nothing' }],

@@ -4,7 +4,7 @@ import type { Held } from '../../chain/types.js';
 import { effectiveRequest } from '../../policy/pod/effectiveRequests.js';
 import type { ContainerLike, PodSpecLike } from '../../policy/pod/podLike.js';
 import { QuantityError } from '../../policy/pod/quantity.js';
-import type { Allocation, Pod } from '../../kube/kubeObject.js';
+import type { Allocation, Pod, PodCondition } from '../../kube/kubeObject.js';
 import { isOver } from '../scheduler/decide.js';
 
 /** The ledger takes no more. */
@@ -34,7 +34,9 @@ const hostPortsOf = ({ containers = [], initContainers = [] }: PodSpecLike): num
 
 const ALLOCATIONS = [({ allocatedResources }: Allocation) => allocatedResources, ({ resources }: Allocation) => resources?.requests];
 
-/** Its spec as it is wanted, set aside and in effect; it holds the most of these until a resize is over. */
+export const isInfeasible = ({ type, reason }: PodCondition): boolean => type === 'PodResizePending' && reason === 'Infeasible';
+
+/** Its spec as it is wanted, set aside and in effect; it holds the most of these until a resize is over, and never what the kubelet has refused it. */
 function specsOf({ metadata, spec, status }: Pod): PodSpecLike[] {
   const wanted = spec as PodSpecLike;
   if (!status || metadata.generation === 1) return [wanted];
@@ -44,7 +46,8 @@ function specsOf({ metadata, spec, status }: Pod): PodSpecLike[] {
     const { containers = [], initContainers = [], overhead = {} } = wanted;
     return [{ containers: containers.map(having), initContainers: initContainers.map(having), overhead }, { resources: { requests: of(status) ?? {} } }];
   });
-  return [wanted, ...others];
+  // An outline has no statuses, and in its spec what it holds.
+  return statuses.size > 0 && status.conditions?.some(isInfeasible) ? others : [wanted, ...others];
 }
 
 /** `pods`: those alone that isOthers() names. `devices`: names of the extended resources that are asked for. */

@@ -81,6 +81,15 @@ describe.each([1, 2])('by version %i of the rules', (version) => {
   ])('%s keeps a pod waiting: only until version 2', (_name, empty, constraints) =>
     expect(chosen([hosted('n'), empty], asking(constraints, { labels: web }), on('n', web))).toBe(isNew ? 'n' : null));
 
+  it('is near a pod only if all its terms mean that one: since version 2', () => {
+    const both = { app: 'db', tier: 'gold' };
+    const near = (labels: object) => asking({ nearPods: [term('db'), term('', { selector: { matchLabels: { tier: 'gold' } } })] }, { labels });
+    const zone = [zoned('b1', 'b')];
+    expect(chosen(zone, near({}), on('b1', both))).toBe('b1');
+    expect(chosen(zone, near({}), on('b1', { app: 'db' }), on('b1', { tier: 'gold' }))).toBe(isNew ? null : 'b1');
+    expect(chosen(zone, near(both), on('b1', { app: 'db' }))).toBe(isNew ? 'b1' : null);
+  });
+
   it('pods on nodes where it may not be count for its spread: only until version 2', () => {
     const all = [zoned('a1', 'a', { labels: { disk: 'ssd' } }), zoned('a2', 'a'), zoned('b1', 'b', { labels: { disk: 'ssd' } })];
     const facts = asking({ spread: [spread(ZONE)] }, { labels: web, nodeSelector: { disk: 'ssd' } });

@@ -54,7 +54,7 @@ export interface Surroundings {
   placed: (namespace?: string) => readonly PlacedPod[];
   /** Those that keep others away. */
   repelling: readonly PlacedPod[];
-  /** Whether the pod is spread over the node; until version 2 of the ledger's rules, these were also nodes where it cannot be, and it waited for ever. */
+  /** Whether the pod is spread over the node. Absent until version 2 of the ledger's rules: these were also nodes where it cannot be, and each term of its affinity could be met by another pod. */
   isPlace?: ((node: LedgerNode) => boolean) | undefined;
 }
 
@@ -78,6 +78,15 @@ function countSpread(term: SpreadConstraint, me: Identity, placed: readonly Plac
   const counts = countByPlace(term.topologyKey, placed, counted, (other) => other.namespace === me.namespace && isSelected(other.labels));
   const least = places.size < term.minDomains ? 0 : [...places].reduce((least_, place) => Math.min(least_, counts.get(place) ?? 0), Number.MAX_SAFE_INTEGER);
   return { term, counts, self: isSelected(me.labels), least: places.size === 0 ? 0 : least };
+}
+
+/** A pod counts only if all terms mean it (kube-scheduler: podMatchesAllAffinityTerms). */
+function countNear(terms: readonly PodTerm[], me: Identity, placed: readonly PlacedPod[], nodes: Nodes): Counted<PodTerm>[] {
+  if (terms.length === 0) return [];
+  const each = terms.map(termSelecting);
+  const isMeant = (pod: Identity) => each.every((isSelected) => isSelected(pod));
+  const [meant, self] = [placed.filter(isMeant), isMeant(me)];
+  return terms.map((term) => ({ term, counts: countByPlace(term.topologyKey, meant, nodes, () => true), self }));
 }
 
 /** Places that other pods do not want this one in, by topology key. */
@@ -115,7 +124,7 @@ export function neighbourhood({ pod, object: { namespace } }: AdmissionFacts, no
     return byPolicies.get(policies)!;
   };
   return {
-    near: nearPods.map(counted),
+    near: others.isPlace ? countNear(nearPods, me, placed, byName) : nearPods.map(counted),
     away: awayFromPods.map(counted),
     preferred: preferredPods.map(counted),
     spread: spread.map((term) => countSpread(term, me, placed, over(term))),

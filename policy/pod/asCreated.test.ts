@@ -7,6 +7,9 @@ it('takes a pod’s limit for its request, unless it or a container asks for tha
   expect(asCreated({ spec }).spec?.resources?.requests).toEqual({ a: 1, cpu: 4 });
 });
 
+it('takes a volume without a source for an emptyDir', () =>
+  expect(asCreated({ spec: { automountServiceAccountToken: false, volumes: [{ name: 'a' }, { name: 'b', secret: {} }] } }).spec?.volumes).toEqual([{ name: 'a', emptyDir: {} }, { name: 'b', secret: {} }]));
+
 it('looks at a container no more often for many limits than for one', () => {
   const looksFor = (count: number) => {
     let looks = 0;

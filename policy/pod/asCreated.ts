@@ -1,4 +1,4 @@
-// A template's pod with what the API server fills in and policies ask for: its service account, the volume with that account's token, AppArmor profiles, and requests of the pod as a whole.
+// A template's pod with what the API server fills in and policies ask for: its service account, the volume with that account's token, the type of a volume that has none, AppArmor profiles, and requests of the pod as a whole.
 import { containersOf } from './podFacts.js';
 import type { ContainerLike, PodLike, PodSpecLike } from './podLike.js';
 
@@ -30,7 +30,8 @@ function withRequests(spec: PodSpecLike): PodSpecLike {
 }
 
 export function asCreated({ metadata, spec = {} }: PodLike): PodLike {
-  const { serviceAccountName, serviceAccount, automountServiceAccountToken, volumes = [] } = spec;
+  const { serviceAccountName, serviceAccount, automountServiceAccountToken } = spec;
+  const volumes = (spec.volumes ?? []).map((volume) => (Object.keys(volume).some((key) => key !== 'name') ? volume : { ...volume, emptyDir: {} }));
   return {
     ...(metadata ? { metadata } : {}),
     spec: {

@@ -38,12 +38,14 @@ const termOf = (namespace: string, labels: Labels) => (term: PodTermLike): PodTe
 function spreadOf(term: SpreadLike, labels: Labels): SpreadConstraint {
   const { nodeAffinityPolicy, nodeTaintsPolicy } = term;
   const hard = term.whenUnsatisfiable !== 'ScheduleAnyway';
+  const selector = selectorOf(term, labels);
   return {
     topologyKey: placeKey(term.topologyKey ?? ''),
     maxSkew: term.maxSkew ?? 1,
     minDomains: term.minDomains ?? 1,
     hard,
-    selector: selectorOf(term, labels),
+    // Unlike in affinity, an empty one counts no pod (kube-scheduler: countPodsMatchSelector).
+    selector: Object.keys(selector).length > 0 ? selector : NOBODY,
     ...(hard && nodeAffinityPolicy === 'Ignore' ? { nodeAffinityPolicy } : {}),
     ...(hard && nodeTaintsPolicy === 'Honor' ? { nodeTaintsPolicy } : {}),
   };

@@ -30,7 +30,8 @@ function seLinuxOf(options: PodSecurity['seLinuxOptions']): ContainerFacts['seLi
   return Object.keys(some).length > 0 ? some : undefined;
 }
 
-function probeHostsOf({ livenessProbe, readinessProbe, startupProbe, lifecycle }: ContainerLike): string[] {
+/** Whom its probes and hooks have the kubelet call in the pod's place. */
+export function probeHostsOf({ livenessProbe, readinessProbe, startupProbe, lifecycle }: Omit<ContainerLike, 'name'>): string[] {
   const handlers = [livenessProbe, readinessProbe, startupProbe, lifecycle?.postStart, lifecycle?.preStop];
   return handlers.flatMap((handler) => [handler?.httpGet?.host, handler?.tcpSocket?.host]).filter((host) => host !== undefined && host !== '') as string[];
 }

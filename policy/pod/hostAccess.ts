@@ -1,6 +1,7 @@
 // Pods that would reach into the node that they run on, and so into every pod that was placed there under a verdict: the way around every other check.
 import type { Violation } from '../types.js';
 import { guard } from '../violation.js';
+import { probeHostsOf } from './containerFacts.js';
 import type { PodLike, PodSpecLike } from './podLike.js';
 
 const TIME_ZONES = '/usr/share/zoneinfo';
@@ -81,10 +82,13 @@ function ofVolumes(spec: Spec): string[] {
   });
 }
 
+/** The kubelet calls that host from the node, where no NetworkPolicy holds, and follows redirects to the same name: which may be a pod's address and one outside. */
+const ofProbes = (container: Container): string[] => (probeHostsOf(container).length > 0 ? [`the host in a probe or hook of container ${container.name ?? ''}`] : []);
+
 function waysIn(spec: Spec): string[] {
   const flags = ['hostPID', 'hostIPC', 'hostNetwork'].filter((flag) => spec[flag] === true).map((flag) => `spec.${flag}`);
   const hostProcess = (spec.securityContext as Container['securityContext'])?.windowsOptions?.hostProcess === true ? ['spec.securityContext.windowsOptions.hostProcess'] : [];
-  return [...flags, ...hostProcess, ...containersOf(spec).flatMap(ofContainer), ...ofVolumes(spec)];
+  return [...flags, ...hostProcess, ...containersOf(spec).flatMap(ofContainer), ...containersOf(spec).flatMap(ofProbes), ...ofVolumes(spec)];
 }
 
 /** Each repeats its container's name, which in a template can have any length. */
