@@ -24,6 +24,11 @@ describe('why-halted', () => {
   it('does not take the chain for halted where one validator is cut off from all others', () =>
     expect(haltText(stated([1, 2, 3]), set, 0)).toMatch(/halted +perhaps not: .* ask one of them/));
 
+  it('says so where those that it hears would be enough', () => {
+    expect(haltText(stated([1]), set, 0)).toMatch(/heard +enough for a quorum: .* ask each of them/);
+    expect(haltText(stated([1, 2]), set, 0)).not.toContain('enough for');
+  });
+
   it('names whom to ask instead of a node that only follows', () => {
     const envelope = stated([1, 2], ed25519FromSeed('ab'.repeat(32)));
     expect(() => haltText(envelope, set, null)).toThrow('ask a validator: validator-0, validator-1, validator-2, validator-3');

@@ -155,6 +155,7 @@ export function haltText(envelope: DsseEnvelope | null, validatorSet: ValidatorS
     ['needed', `${statement.quorum} of ${validatorSet.validators.length} validators`],
     ...statement.missing.map(({ address, since }) => ['missing', `${address}, not heard since ${timeOf(since)}`] as [string, string]),
     ...(statement.missing.length >= statement.quorum ? [['halted', 'perhaps not: the missing are enough to go on without this validator; ask one of them'] as [string, string]] : []),
+    ...(validatorSet.validators.length - statement.missing.length >= statement.quorum ? [['heard', 'enough for a quorum: they may not reach each other; ask each of them'] as [string, string]] : []),
     ['stated by', `${validatorSet.validators[verdict.signers[0]!]!.address} at ${timeOf(statement.statedAt)}, signature valid`],
   ]);
 }

@@ -22,6 +22,8 @@ export interface FetchOptions extends PartsOptions {
   isOfChain?(header: BlockHeader): Promise<boolean>;
   /** A peer did not say whether it has one. */
   unanswered?(): void;
+  /** Peers have this one, and parts of it did not come. */
+  unfinished?(incoming: IncomingSnapshot): void;
 }
 
 /** A snapshot of which nothing is missing; undefined when the peers have none, or stopped giving it: what came is kept for the next time. */
@@ -32,7 +34,7 @@ export async function fetchSnapshot(options: FetchOptions): Promise<IncomingSnap
   let isOver = left !== undefined && left.height <= above;
   if (left && !isOver) {
     const before = left.missing.size;
-    const outcome = await fetchParts(left, options, other?.by);
+    const outcome = await partsOf(left, options, other?.by);
     if (outcome === 'Complete') return left;
     // Of which nobody gives anything, one alone may have offered, and never meant to give: then there may be another.
     if (outcome === 'Interrupted' && (left.missing.size < before || options.stopped.aborted)) return undefined;
@@ -43,7 +45,13 @@ export async function fetchSnapshot(options: FetchOptions): Promise<IncomingSnap
     return undefined;
   }
   const incoming = await IncomingSnapshot.begin(directory, other.manifest);
-  return (await fetchParts(incoming, { ...options, sources: other.honest })) === 'Complete' ? incoming : undefined;
+  return (await partsOf(incoming, { ...options, sources: other.honest })) === 'Complete' ? incoming : undefined;
+}
+
+async function partsOf(incoming: IncomingSnapshot, options: FetchOptions, rivals?: number): ReturnType<typeof fetchParts> {
+  const outcome = await fetchParts(incoming, options, rivals);
+  if (outcome === 'Interrupted') options.unfinished?.(incoming);
+  return outcome;
 }
 
 /** With its steps: former validators can sign others that lead to the same block. */

@@ -300,6 +300,15 @@ describe('a snapshot', () => {
     await vi.waitFor(() => expect(told).toHaveLength(1));
   });
 
+  it('of which parts do not come is not said to be nowhere', async () => {
+    const { chain, manifest, parts } = await source();
+    const narrow = peer('narrow', manifest, (index) => parts[index]);
+    const { catchUp, told } = catchingUp([{ ...narrow, part: (height, depth, index) => (index === 0 ? silent : narrow).part(height, depth, index) }], () => 0);
+    catchUp.learned(HEIGHT);
+    await vi.waitFor(() => expect(told).toEqual([`1 of ${parts.length} parts of the snapshot of block ${HEIGHT} did not come, or not in time; the others are kept`]));
+    await chain.store.close();
+  });
+
   it('is asked of a peer that links, or links again, after the first had none, without holding blocks back for longer; of the same ones only a minute later', async () => {
     const { chain, manifest, parts } = await source();
     const linked = [silent];

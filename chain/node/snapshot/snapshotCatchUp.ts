@@ -100,13 +100,17 @@ export class SnapshotCatchUp {
     return now - this.#stood.since >= STUCK_MS;
   }
 
-  async #fetch(): Promise<IncomingSnapshot | undefined> {
+  /** A whole snapshot, or why there is none. */
+  async #fetch(): Promise<IncomingSnapshot | string> {
     const { genesis, files, above } = this.options;
     const { refused, height, known } = this.hooks;
     const [sources, outdated] = [this.hooks.sources(), new AbortController()];
     this.#attempt = { asked: new Set(sources.map(({ name }) => name)), outdated };
-    const incoming = await fetchSnapshot({ genesis, known: known(), directory: files.incoming, above: height() + Math.floor(above / 2), sources, refused, stopped: outdated.signal });
-    return !incoming && outdated.signal.aborted && !this.#stopped.signal.aborted ? this.#fetch() : incoming;
+    let why = 'no peer has a whole snapshot that is of use';
+    const unfinished = ({ missing, manifest, height: of }: IncomingSnapshot): void =>
+      void (why = `${missing.size} of ${2 ** manifest.depth} parts of the snapshot of block ${of} did not come, or not in time; the others are kept`);
+    const incoming = await fetchSnapshot({ genesis, known: known(), directory: files.incoming, above: height() + Math.floor(above / 2), sources, refused, unfinished, stopped: outdated.signal });
+    return incoming ?? (outdated.signal.aborted && !this.#stopped.signal.aborted ? this.#fetch() : why);
   }
 
   async #run(): Promise<void> {
@@ -115,15 +119,13 @@ export class SnapshotCatchUp {
     try {
       const incoming = await this.#fetch();
       if (this.#stopped.signal.aborted) return;
-      if (incoming && incoming.height <= height()) {
+      if (typeof incoming === 'string') return this.#giveUp(incoming);
+      if (incoming.height <= height()) {
         await discardIncoming(files.incoming);
         return this.#giveUp(`the blocks came sooner than the snapshot of block ${incoming.height}`);
       }
-      if (incoming) {
-        await installSnapshot(files.blocks, genesis, incoming, votes());
-        return this.hooks.installed(incoming.height);
-      }
-      this.#giveUp('no peer has a whole snapshot that is of use');
+      await installSnapshot(files.blocks, genesis, incoming, votes());
+      this.hooks.installed(incoming.height);
     } catch (error) {
       if (!(error instanceof NodeError) || error.code !== 'BadSnapshot') throw error;
       this.#giveUp(error.message);

@@ -8,6 +8,9 @@ export interface AskSnapshot {
   part(peer: number, asked: PeerMessages['getPart']): boolean;
 }
 
+/** Answers of several peers share this node's line: six of the largest, at 4 Mbit/s. */
+export const NARROW_LINE_MS = 5 * ANSWER_WITHIN_MS;
+
 interface Waiting {
   peer: number;
   send(): boolean;
@@ -18,14 +21,19 @@ interface Waiting {
 
 export class SnapshotPeers {
   readonly #waiting = new Map<string, Waiting>();
+  /** Whose parts have not come in time. If they are more than can be faulty, it is the line. */
+  readonly #late = new Set<number>();
 
-  constructor(private readonly ask: AskSnapshot) {}
+  constructor(
+    private readonly ask: AskSnapshot,
+    private readonly faulty: () => number,
+  ) {}
 
   source(peer: number, name: string): SnapshotSource {
     return {
       name,
-      manifest: () => this.#answer(peer, `${peer}`, () => this.ask.manifest(peer)),
-      part: (height, depth, index, from) => this.#answer(peer, `${peer}/${height}/${index}`, () => this.ask.part(peer, { height, depth, index, ...(from === undefined ? {} : { from }) })),
+      manifest: () => this.#answer(peer, `${peer}`, () => this.ask.manifest(peer), 'manifest'),
+      part: (height, depth, index, from) => this.#answer(peer, `${peer}/${height}/${index}`, () => this.ask.part(peer, { height, depth, index, ...(from === undefined ? {} : { from }) }), 'part'),
     };
   }
 
@@ -49,14 +57,19 @@ export class SnapshotPeers {
     }
   }
 
-  #answer(peer: number, question: string, send: () => boolean): Promise<unknown> {
+  #answer(peer: number, question: string, send: () => boolean, what: 'manifest' | 'part'): Promise<unknown> {
     return new Promise((resolve, reject) => {
       const fail = (): void => {
         this.#waiting.delete(question);
         reject(new Error('it did not answer'));
       };
       if (!send()) return fail();
-      this.#waiting.set(question, { peer, send, resolve, fail, timer: setTimeout(fail, ANSWER_WITHIN_MS) });
+      const late = (): void => {
+        if (what === 'part') this.#late.add(peer);
+        fail();
+      };
+      const ms = what === 'part' && this.#late.size > this.faulty() ? NARROW_LINE_MS : ANSWER_WITHIN_MS;
+      this.#waiting.set(question, { peer, send, resolve, fail, timer: setTimeout(late, ms) });
     });
   }
 

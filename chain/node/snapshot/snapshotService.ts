@@ -1,5 +1,6 @@
 // All that a validator does about snapshots: makes them, drops the blocks that they replace, serves them, and fetches one when it is far behind.
 import { reasonOf } from '../../../api/reasonOf.js';
+import { faulty } from '../../../receipts/quorum.js';
 import { setSteps } from '../api/validatorRoutes.js';
 import type { ChainState } from '../chainState.js';
 import { DEFAULT_KEEP, homeFiles, type NodeConfig } from '../config.js';
@@ -39,7 +40,7 @@ export class SnapshotService {
     const files = homeFiles(home);
     const { logger, ask, votes, changed, fatal } = hooks;
     this.files = new SnapshotFiles(files.snapshots);
-    this.peers = new SnapshotPeers(ask);
+    this.peers = new SnapshotPeers(ask, () => faulty(chain.sets.at(-1)!.set.validators.length));
     this.#retain = retainBlocks;
     if (snapshotEvery > 0) {
       this.#maker = new SnapshotMaker(this.files, snapshotEvery, {
