@@ -75,6 +75,12 @@ describe.each(backends.map((backend) => ({ name: backend.name, backend })))('$na
     expect(() => backend.aggregate([])).toThrow(expect.objectContaining({ code: 'Empty' }));
   });
 
+  it('refuses many aggregates for one that is of another message, or has a key or a signature that is none', () => {
+    const good = { publicKeys, message: messageAb, signature: fromHex(aggregateAb) };
+    for (const changes of [{ message: message56 }, { publicKeys: [...publicKeys, infinityKey] }, { signature: infinitySignature }])
+      expect(backend.verifyAggregates([good, { ...good, ...changes }])).toBe(false);
+  });
+
   it('refuses secret keys outside 1 to r-1 and thin key material', () => {
     const order = '73eda753299d7d483339d80809a1d80553bda402fffe5bfeffffffff00000001';
     for (const key of ['00'.repeat(32), order, 'ff'.repeat(32), '01']) {

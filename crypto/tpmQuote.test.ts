@@ -16,6 +16,7 @@ it('takes no values for those of other PCRs, whose digest is the same', () => {
 });
 
 it.each<[name: string, from: string | RegExp, to: string]>([
+  ['what the TPM did not make itself, and signs for whoever asks', /^ff544347/, '00544347'],
   ['an attestation of the time', /^ff5443478018/, 'ff5443478019'],
   ['two lists of PCRs', SELECTION, '00000002000b03ff0000'],
   ['the SHA-1 bank', SELECTION, '00000001000403ff0000'],

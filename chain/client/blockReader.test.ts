@@ -3,9 +3,10 @@ import { expect, it } from 'vitest';
 import { toHex } from '../../crypto/encoding.js';
 import type { Validators } from './askValidators.js';
 import { BlockReader } from './blockReader.js';
-import type { HeaderChain } from './headerChain.js';
+import { HeaderChain } from './headerChain.js';
 import { logEdgeAt } from './logEdge.js';
 import { FakeChain } from './testing/fakeChain.js';
+import { strangersChain } from './testing/strangers.js';
 import { DEFAULT_TIMING } from './timing.js';
 
 const chain = new FakeChain();
@@ -17,6 +18,11 @@ const readerOf = (body: unknown) => new BlockReader(answering(body), { certify: 
 it('takes no other block for the one that was asked for', async () => {
   expect(await readerOf(chain.blocks[0]).read(1)).toEqual(chain.blocks[0]);
   await expect(readerOf(chain.blocks[1]).read(1)).rejects.toThrow('block 2 was answered for block 1');
+});
+
+it('takes no block of a chain that others made', async () => {
+  const reader = new BlockReader(answering(strangersChain.blocks[0]), new HeaderChain(chain.genesis), DEFAULT_TIMING);
+  await expect(reader.read(1)).rejects.toThrow('the trusted set is');
 });
 
 it('takes no other header', async () => {

@@ -27,6 +27,10 @@ describe('steps', () => {
     expect(followSteps(CHAIN, second.set, steps).sets.map(({ since }) => since)).toEqual([0, 6]);
   });
 
+  it('lead on from a set that signed one block only, so that it signs no later one', () => {
+    expect(followSteps(CHAIN, first.set, [steps[0]!, step(4, second, third)]).sets.map(({ since }) => since)).toEqual([0, 4, 5]);
+  });
+
   it.each([
     ['that somebody else certified', step(3, first, second, third), /step to the set after block 3/],
     ['that brings another set', { ...steps[0]!, set: third.set }, /brings another set than its header names/],

@@ -73,6 +73,14 @@ describe('receipts', () => {
     expect((await client.receipt(ids[1]!)).envelope.payload).toBe(true_[1]!.envelope.payload);
   });
 
+  it('are not taken for another, though all answer with that one', async () => {
+    const client = await network.startedClient();
+    const [other, asked] = [await submitted(client), await submitted(client)];
+    const bundle = await client.receipt(other);
+    for (const liar of network.validators) liar.tamper = (answer, where) => (where.startsWith('/v1/receipts/') ? bundle : answer);
+    await expect(client.receipt(asked)).rejects.toThrow(code('Unverified', /the receipt that was answered is/));
+  });
+
   it('of an object are not kept back by f validators', async () => {
     const client = await network.startedClient();
     await submitted(client);

@@ -1,7 +1,11 @@
 // State is believed with its proof under a certified header and not otherwise, whatever validators answer.
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import type { Question, Validators } from './askValidators.js';
+import { HeaderChain } from './headerChain.js';
+import { VerifyingStateReader } from './stateReader.js';
 import { code } from './testing/errorCode.js';
-import { strangersState } from './testing/strangers.js';
+import type { Snapshot } from './testing/fakeChain.js';
+import { strangersChain, strangersState } from './testing/strangers.js';
 import { FakeNetwork } from './testing/network.js';
 
 let network: FakeNetwork;
@@ -142,4 +146,33 @@ describe('state', () => {
       { key: 'node/b', value: 2 },
     ]);
   });
+});
+
+// Whom a client asks first depends on who was quick, so a liar among honest validators may never be heard. These pages are all read.
+describe('a page of a list', () => {
+  const pageOf = ({ header, certificate, records, tree }: Snapshot, ...keys: string[]) => ({ header, certificate, more: false, entries: keys.map((key) => ({ key, value: records.get(key)!, proof: tree.prove(key) })) });
+  const listed = (pages: object[], minHeight = 0) => {
+    const askSeveral = ({ read }: Question<unknown>) => Promise.resolve().then(() => pages.map((page) => read(page)));
+    return new VerifyingStateReader({ askSeveral } as unknown as Validators, new HeaderChain(network.chain.genesis)).list('k', { minHeight, timeoutMs: 1_000 });
+  };
+  let older: Snapshot;
+  let newer: Snapshot;
+  beforeEach(() => {
+    network.chain.commit({ ka: 1, kb: 1, other: 1 });
+    network.chain.commit({ ka: 2 });
+    [older, newer] = network.chain.snapshots.slice(-2) as [Snapshot, Snapshot];
+  });
+
+  it('gives way to one of a later block, whichever comes first', async () => {
+    const pages = [pageOf(older, 'ka'), pageOf(newer, 'ka')];
+    for (const order of [pages, pages.toReversed()]) expect(await listed(order)).toEqual([{ key: 'ka', value: 2 }]);
+  });
+
+  it.each<[string, () => object, RegExp]>([
+    ['a chain that others made', () => pageOf(strangersChain.snapshots.at(-1)!, 'key'), /the trusted set is/],
+    ['a block before the one that is asked for', () => pageOf(older, 'ka'), /at height 2, 3 is needed/],
+    ['values that its header does not have', () => ({ ...pageOf(newer), entries: pageOf(older, 'ka').entries }), /the proof of ka does not lead/],
+    ['a genuine record of another prefix', () => pageOf(newer, 'ka', 'other'), /the key other does not belong/],
+    ['one key twice', () => pageOf(newer, 'ka', 'ka'), /the key ka does not belong after ka/],
+  ])('is refused when it is of %s', (_name, page, message) => expect(listed([page()], 3)).rejects.toThrow(message));
 });

@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { canonicalJson } from '../../crypto/canonicalJson.js';
 import { keyOfText } from '../../crypto/keyOfText.js';
+import { signTogether, unsigned } from '../client/buildTransaction.js';
 import { MAX_VALIDITY, type TransactionBody, type TransactionType } from '../types.js';
 import { LedgerError } from './ledgerError.js';
 import { encodeTransaction, MAX_TRANSACTION_BYTES, parseTransaction, signTransaction, transactionId } from './transaction.js';
@@ -154,6 +155,20 @@ describe('TransactionReader', () => {
     const reader = new TransactionReader();
     expect(await reader.readAsync(changed)).toMatchObject({ code: 'BadSignature' });
     expect(reader.read(changed)).toMatchObject({ code: 'BadSignature' });
+  });
+
+  const together = (privateKey: string, changes: object = {}) => signTogether([unsigned(body('node.report')), unsigned(body('node.report', { validUntil: 1, ...changes }))], privateKey);
+  const [first, second] = together(operator.privateKey).map((one) => one.raw) as [string, string];
+  const [own, foreign] = together(operator.privateKey, { sender: keyOf('webhook').publicKey }).map((one) => one.raw) as [string, string];
+  it.each<[name: string, good: string, forged: string]>([
+    ['a changed body', first, second.replace('"ready":true', '"ready":false')],
+    ["another's signature", first, together(keyOf('webhook').privateKey)[1]!.raw],
+    ['another sender than who signed', own, foreign],
+    ['a place that its batch does not have', first, second.replace('"index":1', '"index":2')],
+  ])('refuses one of a batch with %s, also after a good one of that batch', async (_name, good, changed) => {
+    const reader = new TransactionReader();
+    expect(await reader.readAsync(good)).toMatchObject({ raw: good });
+    expect([reader.read(changed), await reader.readAsync(changed)]).toMatchObject([{ code: 'BadSignature' }, { code: 'BadSignature' }]);
   });
 
   it('keeps no error, whose stack would keep the request', () => {

@@ -7,6 +7,7 @@ import { generateEd25519, verifyEd25519 } from '../../crypto/ed25519.js';
 import { fromHex } from '../../crypto/encoding.js';
 import { sha256Hex } from '../../crypto/hash.js';
 import { ChainState } from './chainState.js';
+import { testValidators } from '../../receipts/testing/testValidators.js';
 import { verifyAcknowledgement } from '../client/acknowledgement.js';
 import { acknowledgementMessage } from '../signedMessages.js';
 import { Intake } from './intake.js';
@@ -122,6 +123,8 @@ describe('Intake', () => {
     expect(verifyAcknowledgement(network.chainId, network.set, { ...first, transactionId: sha256Hex('another') })).toBe(false);
     expect(verifyAcknowledgement(network.chainId, network.set, { ...first, batch: second.batch })).toBe(false);
     expect(verifyAcknowledgement('other-chain', network.set, first)).toBe(false);
+    expect(verifyAcknowledgement(network.chainId, testValidators(1, 67, 9).set, first)).toBe(false);
+    expect(verifyAcknowledgement(network.chainId, network.set, { ...first, signature: 'ab'.repeat(64) })).toBe(false);
     await stop();
   });
 

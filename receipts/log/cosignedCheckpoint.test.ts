@@ -14,7 +14,7 @@ const line = (i: number, over: { chain?: string; text?: string; by?: number } = 
 
 describe('openCheckpoint', () => {
   it('counts each validator once, and the log\'s own line not at all', () => {
-    const note = formatNote(text, [logSignatureLine(CHAIN, text, keyOf(0)), line(2), line(0), line(2)]);
+    const note = formatNote(text, [logSignatureLine(CHAIN, text, keyOf(1)), line(2), line(0), line(2)]);
     expect(openCheckpoint(note, CHAIN, set)).toEqual({ origin: `enc.metanode.io/${CHAIN}`, ...head, cosigners: [0, 2] });
   });
 

@@ -150,6 +150,8 @@ describe('inclusion proofs', () => {
     [8, 8],
     [-1, 8],
     [0, 0],
+    [1, 1],
+    [-1, 1],
     [0.5, 2],
     [NaN, 2],
   ])('leaf %d of %d does not exist', (index, size) => {
@@ -176,6 +178,15 @@ describe('consistency proofs', () => {
         expect(verifyConsistency(head(older), head(newer), proveConsistency(readerOf(leaves), older, newer))).toBe(true);
       }
     }
+  });
+
+  it.each([
+    ['a larger tree than the proof reaches', [1, 2], [1, 3]],
+    ['smaller trees than it is of', [7, 8], [3, 4]],
+    ['a tree that shrank', [4, 4], [4, 1]],
+  ] as const)('fail where genuine roots are said to be of %s', (_name, [older, newer], [olderSaid, newerSaid]) => {
+    const proof = proveConsistency(readerOf(leaves), older, newer);
+    expect(verifyConsistency({ ...head(older), size: olderSaid }, { ...head(newer), size: newerSaid }, proof)).toBe(false);
   });
 
   it('fail for changed roots, sizes and proofs', () => {

@@ -71,6 +71,12 @@ describe('verifyHistory', () => {
     expect(verifyHistory(late, { scope, from: 7, to: 9 }, chain.records[2]!)).toMatchObject({ ok: true, statements: [] });
   });
 
+  it('refuses a beginning that says that nothing was before it, with the head of what was', () => {
+    const { records, payloads } = chainOf([2, 4, 6]);
+    const late = { before: { ...records[1]!, count: 0 }, statements: payloads.slice(2), later: [] };
+    expect(verifyHistory(late, { scope, from: 1, to: 9 }, records[2]!)).toMatchObject({ ok: false, code: 'Incomplete' });
+  });
+
   const chain = chainOf([2, 4]);
   const whole = answerOf(chain, 1, 9);
   it.each<[string, HistoryAnswer]>([

@@ -1,5 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { sha256Hex } from '../../../crypto/hash.js';
+import { SparseMerkleTree } from '../../../crypto/sparseMerkleTree.js';
 import { testBundles, testFacts } from '../../../receipts/testing/testReceipts.js';
 import { testCertificate, testHeader } from '../../../receipts/testing/testValidators.js';
 import { ballotCommitment, evidenceCommitment } from '../../courtBallot.js';
@@ -53,6 +54,7 @@ describe('a slash that is appealed', () => {
     expect(chain.pass(14 * DAY).map(({ operationType }) => operationType)).toContain('case.deadline');
     expect(chain.case(caseId)).toMatchObject({ state: 'Closed', decisions: [{ tier: 1, decision: 'Upheld', for: 2, against: 1 }] });
     expect([stake(), slashes()[0]!.state]).toEqual([1_000 * BPI, 'Reversed']);
+    expect(chain.propose({ kind: 'NodeRemoval', subject: slashes()[0]!.subject, evidence: [slashes()[0]!.id] })).toMatchObject({ code: 'BadEvidence', reason: expect.stringContaining('was reversed') as string });
   });
 
   it('and confirmed is shared among the honest', () => {
@@ -291,6 +293,11 @@ describe('evidence', () => {
   });
 
   const header = (changes = {}) => testHeader(validators.set, { height: 1, timestamp: chain.header.timestamp, ...changes });
+  const stateBy = (signers: number[]) => {
+    const tree = SparseMerkleTree.fromEntries([['supply', '{}']]);
+    const over = header({ stateRoot: tree.rootHex });
+    return { type: 'state' as const, key: 'supply', value: '{}', proof: tree.prove('supply'), header: over, certificate: testCertificate(validators, over, signers) };
+  };
   it.each<[what: string, code: string, evidence: () => CourtPayloads['case.evidence']['evidence']]>([
     ['a certificate of this chain', 'Filed', () => ({ type: 'certificate', header: header(), certificate: testCertificate(validators, header(), [0, 1, 2]) })],
     ['a certificate of too few', 'BadEvidence', () => ({ type: 'certificate', header: header(), certificate: testCertificate(validators, header(), [0, 1]) })],
@@ -299,6 +306,9 @@ describe('evidence', () => {
     ['a certificate of long ago', 'StaleEvidence', () => ({ type: 'certificate', header: header({ timestamp: 1 }), certificate: testCertificate(validators, header({ timestamp: 1 }), [0, 1, 2]) })],
     ['a forged certificate', 'BadEvidence', () => ({ type: 'certificate', header: header(), certificate: testCertificate(validators, header({ proposer: 1 }), [0, 1, 2]) })],
     ['a state proof that leads nowhere', 'BadEvidence', () => ({ type: 'state', key: 'supply', value: '{}', proof: { siblings: [] }, header: header(), certificate: testCertificate(validators, header(), [0, 1, 2]) })],
+    ['a state proof under a header that too few certified', 'BadEvidence', () => stateBy([0, 1])],
+    ['a state proof under a certified header', 'Filed', () => stateBy([0, 1, 2])],
+    ['a receipt of a block to come', 'StaleEvidence', () => ({ type: 'receipt', bundle: testBundles(validators, [testFacts(0)])[0]! })],
     ['a record', 'Filed', () => ({ type: 'record', key: 'supply' })],
     ['no record', 'BadEvidence', () => ({ type: 'record', key: 'nothing' })],
     ['the same again', 'DuplicateEvidence', () => ({ type: 'testimony', text: 'nothing ran' })],

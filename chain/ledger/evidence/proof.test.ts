@@ -45,9 +45,9 @@ describe('a quote', () => {
 
 describe('a signed transaction', () => {
   const prove = (raw: string, by = 'visitor') => chain.run(by, 'evidence.transaction', { raw });
-  const falseVerdict = () => {
+  const falseVerdict = (changes: object = {}) => {
     const { facts, verdict } = chain.verdict(chain.facts('a'));
-    return chain.sign('webhook', 'admission.verdict', { facts, verdict: { ...verdict, decision: 'refuse', light: 'Red', message: 'because' } });
+    return chain.sign('webhook', 'admission.verdict', { facts, verdict: { ...verdict, decision: 'refuse', light: 'Red', message: 'because' } }, changes);
   };
 
   it('with a verdict that replay contradicts is receipt tampering: 25 % (4.3), once', () => {
@@ -93,6 +93,7 @@ describe('a signed transaction', () => {
     ['a signature that is not by its sender', () => falseVerdict().replace(/"signature":"../, '"signature":"00'), 'BadEvidence'],
     ['a verdict by a policy set that never was', () => chain.sign('webhook', 'admission.verdict', { facts: chain.facts('a'), verdict: { ...chain.verdict(chain.facts('a')).verdict, policyHeight: 900 } }), 'UnknownPolicyHeight'],
     ['a transaction of another chain', () => chain.sign('webhook', 'stake.unbond', { amount: 1 }).replace('enc-test', 'enc-tesu'), 'BadEvidence'],
+    ['a false verdict that was signed for another chain', () => falseVerdict({ chainId: 'enc-other' }), 'BadEvidence'],
     ['no transaction', () => '{}', 'BadEvidence'],
   ])('%s is no evidence', (_what, make, code) => expect(prove(make())).toMatchObject({ outcome: 'refused', code }));
 });

@@ -150,6 +150,7 @@ describe('nodes', () => {
     const validator = newcomer();
     expect(chain.propose({ kind: 'NodeAddition', validator })).toMatchObject({ code: 'InsufficientStake' });
     chain.run('node-operator', 'stake.bond', { account: validator.ed25519PublicKey, name: 'newcomer', amount: 500 * BPI });
+    expect(chain.propose({ kind: 'NodeAddition', validator: { ...validator, blsProofOfPossession: testValidators(1).set.validators[0]!.blsProofOfPossession } })).toMatchObject({ code: 'BadPossession' });
     const { transactionId: id } = chain.propose({ kind: 'NodeAddition', validator });
     expect(chain.vote(id, [0, 1])[1]).toMatchObject({ code: 'Voted' });
     expect(chain.vote(id, [2])[0]).toMatchObject({ code: 'Executed' });

@@ -73,6 +73,7 @@ describe('node.commit', () => {
     commit();
     expect(chain.run('second', 'node.commit', nodeCommit('eu-1', { pods: 1 }))).toMatchObject({ outcome: 'refused', code: 'NotOwner' });
     expect(chain.run('second', 'node.report', nodeReport())).toMatchObject({ outcome: 'refused', code: 'NotOwner' });
+    expect(chain.run('second', 'node.beat', { nodes: ['eu-1'] })).toMatchObject({ outcome: 'refused', code: 'NotOwner' });
     expect(chain.run('second', 'node.remove', { name: 'eu-1' })).toMatchObject({ outcome: 'refused', code: 'NotOwner' });
     expect(chain.run('second', 'node.commit', nodeCommit('eu-2', { blsPublicKey: nodeCommit('eu-1').blsPublicKey }))).toMatchObject({
       outcome: 'refused',
