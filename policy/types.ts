@@ -60,6 +60,7 @@ export interface ContainerFacts {
   readOnlyRootFilesystem?: true;
   /** Sorted, without the prefix CAP_. */
   capabilitiesAdded?: string[];
+  /** Sorted, as they are written. */
   capabilitiesDropped?: string[];
   /** RuntimeDefault, Localhost or Unconfined. */
   seccompProfile?: string;

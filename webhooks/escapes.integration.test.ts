@@ -23,6 +23,8 @@ describe('into the node', () => {
     ['a log folder that it writes to', writing('/var/log')],
     ['a right to load code into the kernel', { containers: [{ name: 'a', image: 'i', securityContext: { capabilities: { add: ['SYS_MODULE'] } } }] }],
     ['the same, written as some runtimes take it too', { containers: [{ name: 'a', image: 'i', securityContext: { capabilities: { add: ['cap_sys_module'] } } }] }],
+    ['the node’s /proc as the file system of a disk', { containers: [{ name: 'a', image: 'i' }], volumes: [{ name: 'v', iscsi: { targetPortal: '192.0.2.1', iqn: 'iqn.2026-01.example:d', lun: 0, fsType: 'proc' } }] }],
+    ['a probe that has the kubelet call another host', { containers: [{ name: 'a', image: 'i', readinessProbe: { httpGet: { host: 'tenant.example', port: 80 } } }] }],
     ['a right to open the node’s files by number', { containers: [{ name: 'a', image: 'i', securityContext: { capabilities: { add: ['CAP_DAC_READ_SEARCH'] } } }] }],
   ])('by %s is refused', async (_name, spec) => expectRefused(await on.create(on.podOf(spec, {}, { namespace: 'free' })), 'HostAccess'));
 

@@ -20,7 +20,7 @@ describe('containers of a pod', () => {
     ['the pod\'s settings where it has none of its own', {}, { securityContext: { runAsNonRoot: true, runAsUser: 5, seccompProfile: { type: 'RuntimeDefault' }, seLinuxOptions: { user: 'u' } } }, { runAsNonRoot: true, runAsUser: 5, seccompProfile: 'RuntimeDefault', seLinux: { user: 'u' } }],
     ['its own settings over the pod\'s', { securityContext: { runAsNonRoot: false, runAsUser: 0 } }, { securityContext: { runAsNonRoot: true, runAsUser: 5 } }, { runAsNonRoot: false, runAsUser: 0 }],
     ['capabilities sorted, once, without prefix', { securityContext: { capabilities: { add: ['CAP_SYS_ADMIN', 'CHOWN', 'SYS_ADMIN'], drop: ['ALL'] } } }, {}, { capabilitiesAdded: ['CHOWN', 'SYS_ADMIN'], capabilitiesDropped: ['ALL'] }],
-    ['CAP_ALL as no drop of ALL, for no runtime takes it for that', { securityContext: { capabilities: { drop: ['CAP_ALL', 'CAP_CHOWN'] } } }, {}, { capabilitiesDropped: ['CAP_ALL', 'CHOWN'] }],
+    ['a drop with the prefix as none of that capability, for containerd drops nothing then', { securityContext: { capabilities: { drop: ['CAP_ALL', 'CAP_CHOWN'] } } }, {}, { capabilitiesDropped: ['CAP_ALL', 'CAP_CHOWN'] }],
     ['host ports, and not those of the container', { ports: [{ containerPort: 1 }, { hostPort: 9 }, { hostPort: 0 }] }, {}, { hostPorts: [9] }],
     ['hosts of probes and hooks', { livenessProbe: { httpGet: { host: 'b' } }, lifecycle: { preStop: { tcpSocket: { host: 'a' } } }, readinessProbe: { httpGet: {} } }, {}, { probeHosts: ['a', 'b'] }],
     ['host processes of the pod', {}, { securityContext: { windowsOptions: { hostProcess: true } } }, { hostProcess: true }],

@@ -10,9 +10,7 @@ function given<T extends object>(members: { [K in keyof T]: T[K] | undefined }):
 
 const sortedOnce = (names: readonly string[]) => [...new Set(names)].toSorted();
 const orNothing = <T>(list: T[]): T[] | undefined => (list.length > 0 ? list : undefined);
-const capabilities = (names: readonly string[] | undefined, prefix = /^CAP_/) => orNothing(sortedOnce((names ?? []).map((name) => name.replace(prefix, '')).filter(Boolean)));
-/** Runtimes drop everything for ALL alone: CAP_ALL is to them a capability that there is not. */
-const ONE_CAPABILITY = /^CAP_(?!ALL$)/;
+const capabilities = (names: readonly string[] = []) => orNothing(sortedOnce(names.filter(Boolean)));
 
 /** Its own, or else those of the whole pod. */
 function limitsOf({ resources }: ContainerLike, { resources: whole }: PodSpecLike): ContainerFacts['limits'] {
@@ -45,8 +43,9 @@ function securityOf({ securityContext: own = {} }: ContainerLike, pod: PodSecuri
     runAsNonRoot,
     runAsUser,
     readOnlyRootFilesystem: own.readOnlyRootFilesystem === true ? true : undefined,
-    capabilitiesAdded: capabilities(own.capabilities?.add?.map((name) => name.toUpperCase())),
-    capabilitiesDropped: capabilities(own.capabilities?.drop, ONE_CAPABILITY),
+    // A name that begins with CAP_ is a capability to CRI-O, and none to containerd: it may add one, and may drop none.
+    capabilitiesAdded: capabilities(own.capabilities?.add?.map((name) => name.toUpperCase().replace(/^CAP_/, ''))),
+    capabilitiesDropped: capabilities(own.capabilities?.drop),
     seccompProfile: seccompProfile?.type,
     appArmorProfile: appArmorProfile?.type,
     procMount: own.procMount,

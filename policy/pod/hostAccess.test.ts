@@ -22,6 +22,8 @@ it.each<[string, PodSpecLike, string]>([
   ['sets its clock', container({ securityContext: { capabilities: { add: ['SYS_TIME'] } } }), 'capability SYS_TIME of container a'],
   ['changes the boot loader, which is mounted below', mounted({ path: '/boot' }), 'hostPath /boot'],
   ['mounts any disk of the node', { volumes: [{ name: 'd', fc: { wwids: ['x'] } }] }, 'fc volume d'],
+  ['has the node mount a disk of its own making', { volumes: [{ name: 'd', iscsi: { targetPortal: 'tenant.example', iqn: 'iqn.2026-01.example:d', lun: 0 } }] }, 'iscsi volume d'],
+  ['has a driver mount the node’s processes', { volumes: [{ name: 'd', csi: { driver: 'disk.example', fsType: 'proc' } }] }, 'the fsType of volume d'],
   ['has a driver run', { volumes: [{ name: 'd', flexVolume: { driver: 'x/y' } }] }, 'flexVolume volume d'],
   ['takes what pods of other nodes send to those there', container({ ports: [{ containerPort: 8472, hostPort: 8_472 }] }), 'hostPort 8472 of container a'],
   ['takes what is sent to its kubelet', container({ ports: [{ containerPort: 8443, hostPort: 10_250 }] }), 'hostPort 10250 of container a'],
@@ -36,6 +38,7 @@ it.each<[string, PodSpecLike, string]>([
 
 it.each<[string, PodSpecLike]>([
   ['is probed at its own address', container({ livenessProbe: { httpGet: { host: '', port: 80, httpHeaders: [{ name: 'Host', value: 'shop.example' }] } } })],
+  ['has disks with usual file systems', { volumes: [{ name: 'a', csi: { driver: 'disk.example' } }, { name: 'b', awsElasticBlockStore: { volumeID: 'v', fsType: 'xfs' } }, { name: 'c', emptyDir: null }] }],
   ['looks at time zones', mounted({ path: '/usr/share/zoneinfo', type: 'Directory' })],
   ['has the time of one', mounted({ path: '/usr/share/zoneinfo/America/Port-au-Prince', type: 'File' })],
   ['has the time of the node', mounted({ path: '/etc/localtime', type: 'File' })],

@@ -30,8 +30,10 @@ const PORTS_OF_NODE = new Set([
 ]);
 /** Other container runtimes are sent that at a port which Linux gives them when they start. */
 const isGivenOut = (port: number, protocol: string) => protocol === 'TCP' && port >= 32_768 && port <= 60_999;
-/** Volumes that are made on the node by its root: by git, on whatever the pod names (CVE-2024-10220), by a driver, or of any disk of the node that the pod names. */
-const BY_ROOT = ['gitRepo', 'flexVolume', 'fc'] as const;
+/** Volumes that are made on the node by its root: by git, on whatever the pod names (CVE-2024-10220), by a driver, of any disk of the node that the pod names, or of one whose bytes its tenant serves. */
+const BY_ROOT = ['gitRepo', 'flexVolume', 'fc', 'iscsi', 'rbd'] as const;
+/** Kubelet and drivers hand a volume's fsType to mount as it is, and one such as proc or cgroup2 shows the node whatever the device. */
+const FILE_SYSTEMS: readonly unknown[] = ['', 'ext2', 'ext3', 'ext4', 'xfs', 'btrfs', 'ntfs', 'NTFS', 'nfs', 'nfs4', 'cifs', 'smb'];
 
 const normal = (path: string) => `/${path.split('/').filter((part) => part !== '' && part !== '.').join('/')}`;
 const isLookedAt = (path: string) => !path.includes('..') && (LOOKED_AT.includes(normal(path)) || normal(path).startsWith(`${TIME_ZONES}/`));
@@ -78,6 +80,7 @@ function ofVolumes(spec: Spec): string[] {
   return (spec.volumes ?? []).flatMap(({ name = '', hostPath, ...others }) => {
     const byRoot = BY_ROOT.find((type) => others[type]);
     if (byRoot) return [`${byRoot} volume ${name}`];
+    if (Object.values<{ fsType?: unknown } | null>(others).some((source) => !FILE_SYSTEMS.includes(source?.fsType ?? ''))) return [`the fsType of volume ${name}`];
     return hostPath && reaches(name, hostPath) ? [`hostPath ${hostPath.path ?? ''}${isMade(hostPath) ? ` of type ${hostPath.type}` : ''}`] : [];
   });
 }

@@ -1,0 +1,27 @@
+# Some network plugins, such as kube-router and so k3s, know a pod by the source address of its packets. With NET_RAW, which containerd gives every container,
+# or NET_ADMIN a pod sends under another address, past closed flows and enc-cut. A service mesh's init container needs both: use the mesh's CNI plugin instead.
+apiVersion: enc.metanode.io/v1alpha1
+kind: BisoPolicy
+metadata:
+  name: no-address-spoofing
+spec:
+  description: Pods send only under their own address, so that NetworkPolicies hold.
+  enforcement: pre-scheduling
+  violationAction: reject_workload
+  rules:
+    - name: drops-net-raw
+      requirement:
+        expression: 'pod.containers.all(c, c.capabilitiesDropped.exists(d, d in ["ALL", "NET_RAW"]))'
+      clause:
+        text: Containers do not have raw sockets.
+        regulation: CIS-KUBERNETES
+        article: '5.2: NET_RAW capability'
+        cure: 'set securityContext.capabilities.drop: [NET_RAW], or [ALL], in every container'
+    - name: adds-no-network-rights
+      requirement:
+        expression: 'pod.containers.all(c, !c.capabilitiesAdded.exists(a, a in ["ALL", "NET_ADMIN", "NET_RAW"]))'
+      clause:
+        text: Containers can neither change their addresses nor get raw sockets back.
+        regulation: CIS-KUBERNETES
+        article: '5.2: added capabilities'
+        cure: leave NET_ADMIN and NET_RAW out of securityContext.capabilities.add
