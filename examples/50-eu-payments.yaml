@@ -24,6 +24,7 @@ spec:
         - name: payments
           image: enc.local/demo:1
           imagePullPolicy: Never
+          securityContext: { capabilities: { drop: [NET_RAW] } }
           ports: [{ containerPort: 8080 }]
           resources:
             requests: { cpu: 50m, memory: 32Mi }

@@ -21,4 +21,5 @@ spec:
         - name: export
           image: enc.local/demo:1
           imagePullPolicy: Never
+          securityContext: { capabilities: { drop: [NET_RAW] } }
           resources: { requests: { cpu: 50m, memory: 32Mi } }

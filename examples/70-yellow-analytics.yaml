@@ -24,4 +24,5 @@ spec:
         - name: analytics
           image: enc.local/demo:1
           imagePullPolicy: Never
+          securityContext: { capabilities: { drop: [NET_RAW] } }
           resources: { requests: { cpu: 50m, memory: 32Mi } }

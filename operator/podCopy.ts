@@ -6,8 +6,9 @@ import { podSpecHash } from '../chain/client/podSpecHash.js';
 import { heapBytesOf, type Allowance } from '../kube/allowance.js';
 import type { InformerOptions } from '../kube/informer.js';
 import type { ContainerStatus, Pod, PodCondition } from '../kube/kubeObject.js';
-import { containerFacts, probeHostsOf } from '../policy/pod/containerFacts.js';
+import { containerFacts } from '../policy/pod/containerFacts.js';
 import { extendedNames } from '../policy/pod/effectiveRequests.js';
+import { isProbedElsewhere } from '../policy/pod/hostAccess.js';
 import { containersOf } from '../policy/pod/podFacts.js';
 import { MIRROR_ANNOTATION } from '../policy/pod/podGuards.js';
 import type { ContainerLike, PodSpecLike } from '../policy/pod/podLike.js';
@@ -61,7 +62,7 @@ export const annotationBytesOf = ({ whole, metadata }: PodCopy): number => whole
 export const specHashOf = (pod: PodCopy): string | undefined => (pod.whole ? pod.whole.specHash : podSpecHash(pod));
 
 /** Whether a probe or hook has the kubelet call another host. Such pods are refused, but may be older than that rule. */
-export const namesProbeHost = ({ whole, spec }: PodCopy): boolean => whole?.namesProbeHost ?? containersOf(spec as PodSpecLike).some((one) => probeHostsOf(one).length > 0);
+export const namesProbeHost = ({ whole, spec }: PodCopy): boolean => whole?.namesProbeHost ?? containersOf(spec as PodSpecLike).some(isProbedElsewhere);
 
 export const isOutline = (pod: PodCopy): boolean => pod.isOutline === true;
 

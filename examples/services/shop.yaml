@@ -24,6 +24,7 @@ spec:
         - name: api
           image: enc.local/demo:1
           imagePullPolicy: IfNotPresent
+          securityContext: { capabilities: { drop: [NET_RAW] } }
           ports: [{ name: web, containerPort: 8080 }]
           readinessProbe: { httpGet: { path: /healthz, port: web } }
           resources: { requests: { cpu: 10m, memory: 16Mi } }

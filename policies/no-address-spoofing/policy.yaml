@@ -1,11 +1,12 @@
 # Some network plugins, such as kube-router and so k3s, know a pod by the source address of its packets. With NET_RAW, which containerd gives every container,
 # or NET_ADMIN a pod sends under another address, past closed flows and enc-cut. A service mesh's init container needs both: use the mesh's CNI plugin instead.
+# Over IPv6 no capability is needed for that, and no policy helps.
 apiVersion: enc.metanode.io/v1alpha1
 kind: BisoPolicy
 metadata:
   name: no-address-spoofing
 spec:
-  description: Pods send only under their own address, so that NetworkPolicies hold.
+  description: Pods send only under their own IPv4 address, so that NetworkPolicies hold.
   enforcement: pre-scheduling
   violationAction: reject_workload
   rules:

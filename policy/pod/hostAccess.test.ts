@@ -32,6 +32,7 @@ it.each<[string, PodSpecLike, string]>([
   ['tells the node where its time servers are', container({ ports: [{ containerPort: 53, hostPort: 53, protocol: 'UDP' }] }), 'hostPort 53 of container a'],
   ['says in its etcd’s place that etcd is not well, so that it is started again and again', container({ ports: [{ containerPort: 80, hostPort: 2381 }] }), 'hostPort 2381 of container a'],
   ['has the kubelet carry its answers elsewhere', container({ readinessProbe: { httpGet: { host: 'tenant.example', port: 80 } } }), 'the host in a probe or hook of container a'],
+  ['does so by a name that begins as the node’s own', container({ readinessProbe: { httpGet: { host: 'localhost.tenant.example' } } }), 'the host in a probe'],
   ['does so as a sidecar ends', { initContainers: [{ name: 's', lifecycle: { preStop: { httpGet: { host: 'tenant.example' } } } }] }, 'the host in a probe or hook of container s'],
   ['has git run there', { ...container(), volumes: [{ name: 'source', gitRepo: { repository: 'https://example.org/x' } }] }, 'gitRepo volume source'],
 ])('one that %s', (_name, spec, way) => expect(hostAccessGuards({ spec })).toMatchObject([{ name: 'HostAccess', message: expect.stringContaining(way) as string, cure: expect.stringContaining('webhooks.hostNamespaces') as string }]));
@@ -39,6 +40,7 @@ it.each<[string, PodSpecLike, string]>([
 it.each<[string, PodSpecLike]>([
   ['is probed at its own address', container({ livenessProbe: { httpGet: { host: '', port: 80, httpHeaders: [{ name: 'Host', value: 'shop.example' }] } } })],
   ['has disks with usual file systems', { volumes: [{ name: 'a', csi: { driver: 'disk.example' } }, { name: 'b', awsElasticBlockStore: { volumeID: 'v', fsType: 'xfs' } }, { name: 'c', emptyDir: null }] }],
+  ['has a hook that calls localhost', container({ lifecycle: { preStop: { httpGet: { host: 'localhost', port: 9091 } } } })],
   ['looks at time zones', mounted({ path: '/usr/share/zoneinfo', type: 'Directory' })],
   ['has the time of one', mounted({ path: '/usr/share/zoneinfo/America/Port-au-Prince', type: 'File' })],
   ['has the time of the node', mounted({ path: '/etc/localtime', type: 'File' })],

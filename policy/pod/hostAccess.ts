@@ -85,8 +85,13 @@ function ofVolumes(spec: Spec): string[] {
   });
 }
 
-/** The kubelet calls that host from the node, where no NetworkPolicy holds, and follows redirects to the same name: which may be a pod's address and one outside. */
-const ofProbes = (container: Container): string[] => (probeHostsOf(container).length > 0 ? [`the host in a probe or hook of container ${container.name ?? ''}`] : []);
+/** Nothing leaves the node by these, and operators that inject sidecars write them where their users cannot take them out. */
+const LOOPBACK = ['localhost', '127.0.0.1', '::1'];
+
+/** The kubelet calls a probe's host from the node, where no NetworkPolicy holds, and follows redirects to the same name: which may be a pod's address and one outside. */
+export const isProbedElsewhere = (container: Container): boolean => probeHostsOf(container).some((host) => !LOOPBACK.includes(host));
+
+const ofProbes = (container: Container): string[] => (isProbedElsewhere(container) ? [`the host in a probe or hook of container ${container.name ?? ''}`] : []);
 
 function waysIn(spec: Spec): string[] {
   const flags = ['hostPID', 'hostIPC', 'hostNetwork'].filter((flag) => spec[flag] === true).map((flag) => `spec.${flag}`);

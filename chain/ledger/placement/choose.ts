@@ -86,7 +86,7 @@ function preemptionFor(state: Overlay, block: BlockContext, { facts, volumes }: 
   if (protocolAt(state, block.height) < 2) return priority <= 0 ? undefined : preemption(nodes, set, facts, placedPods(state));
   const near = nearPods.map(termSelecting);
   const leaving = new Set(state.read<WaitingRecord>(stateKeys.waiting(facts.object.uid))?.preemption?.victims);
-  return preemption(nodes, set, facts, placedPods(state), { spares: (other) => companions.has(other.uid) || near.some((isMeant) => isMeant(other)), begunOn: nominatedNode(state, facts.object.uid), leaving, volumes });
+  return preemption(nodes, set, facts, placedPods(state), { spares: (other) => companions.has(other.uid) || (near.length > 0 && near.every((isMeant) => isMeant(other))), begunOn: nominatedNode(state, facts.object.uid), leaving, volumes });
 }
 
 /** Where it would run once these pods are gone, which they are in `state` from now on. Throws Refusal. */

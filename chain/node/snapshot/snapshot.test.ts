@@ -3,6 +3,7 @@ import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { settlesWithin } from '../../../api/settlesWithin.js';
 import { SparseMerkleTree } from '../../../crypto/sparseMerkleTree.js';
 import { transactionId } from '../../ledger/transaction.js';
 import { validatorsHash } from '../../../receipts/validatorSet.js';
@@ -14,6 +15,7 @@ import { temporaryDirectory } from '../testing/temporaryDirectory.js';
 import { testCertificate, testChain, testReport } from '../testing/testChain.js';
 import { testSet } from '../testing/testSet.js';
 import { fetchSnapshot, type FetchOptions } from './fetchSnapshot.js';
+import { SnapshotPeers } from './snapshotPeers.js';
 import { ANSWER_WITHIN_MS, type SnapshotSource } from './snapshotSource.js';
 import { IncomingSnapshot } from './incomingSnapshot.js';
 import { adoptInstalled, installSnapshot } from './installSnapshot.js';
@@ -79,12 +81,12 @@ function peer(name: string, manifest: unknown, part: (index: number) => unknown)
 const silent: SnapshotSource = { name: 'silent', manifest: () => Promise.reject(new Error('late')), part: () => Promise.reject(new Error('late')) };
 
 /** Under a date that the test sets. */
-function catchingUp(sources: SnapshotSource[], height: () => number, keepsHistory = false): { catchUp: SnapshotCatchUp; told: string[]; home: string } {
+function catchingUp(sources: SnapshotSource[], height: () => number, keepsHistory = false, dropQuestions = (): void => undefined): { catchUp: SnapshotCatchUp; told: string[]; home: string } {
   const home = temporaryDirectory();
   const told: string[] = [];
   const catchUp = new SnapshotCatchUp(
     { genesis: network.genesis, files: { blocks: path.join(home, 'blocks'), incoming: path.join(home, 'incoming') }, above: 2 },
-    { height, keepsHistory: () => keepsHistory, known: () => ({ since: 0, hash: validatorsHash(network.set) }), votes: () => 0, sources: () => [...sources], changed: () => undefined, refused: () => undefined, installed: () => told.push('installed'), failed: (reason) => told.push(reason), fatal: (error) => told.push(String(error)) },
+    { height, keepsHistory: () => keepsHistory, known: () => ({ since: 0, hash: validatorsHash(network.set) }), votes: () => 0, sources: () => [...sources], dropQuestions, changed: () => undefined, refused: () => undefined, installed: () => told.push('installed'), failed: (reason) => told.push(reason), fatal: (error) => told.push(String(error)) },
   );
   onTestFinished(() => void vi.useRealTimers());
   vi.useFakeTimers({ toFake: ['performance'] });
@@ -298,6 +300,23 @@ describe('a snapshot', () => {
     stands(60);
     expect(catchUp.learned(100)).toBe(true);
     await vi.waitFor(() => expect(told).toHaveLength(1));
+  });
+
+  it('does not wait for a silent peer once another has linked, nor at a stop', async () => {
+    const { chain, manifest, parts } = await source();
+    const peers = new SnapshotPeers({ manifest: () => true, part: () => true }, () => 1);
+    const asked = vi.fn(peers.source(1, 'silent').part);
+    const first = { ...peer('silent', manifest, () => undefined), part: asked };
+    const linked: SnapshotSource[] = [first];
+    const { catchUp } = catchingUp(linked, () => 0, false, () => peers.drop());
+    catchUp.learned(HEIGHT);
+    await vi.waitFor(() => expect(asked).toHaveBeenCalled());
+    const second = peer('second', manifest, (index) => parts[index]);
+    linked.push(second);
+    catchUp.linked();
+    await vi.waitFor(() => expect(second.asked).not.toEqual([]), ANSWER_WITHIN_MS / 2);
+    expect(await settlesWithin(catchUp.stop(), ANSWER_WITHIN_MS / 2)).toBe(true);
+    await chain.store.close();
   });
 
   it('of which parts do not come is not said to be nowhere', async () => {

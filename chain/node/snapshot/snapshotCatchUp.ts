@@ -27,6 +27,8 @@ export interface CatchUpHooks {
   /** What this validator has cast at least. */
   votes(): number;
   sources(): SnapshotSource[];
+  /** An attempt is over: what it has asked of them is not waited for. */
+  dropQuestions(): void;
   changed(running: boolean): void;
   refused(source: SnapshotSource, reason: string): void;
   /** The snapshot of this height is beside the store: start again with it. */
@@ -106,10 +108,12 @@ export class SnapshotCatchUp {
     const { refused, height, known } = this.hooks;
     const [sources, outdated] = [this.hooks.sources(), new AbortController()];
     this.#attempt = { asked: new Set(sources.map(({ name }) => name)), outdated };
+    outdated.signal.addEventListener('abort', () => this.hooks.dropQuestions());
     let why = 'no peer has a whole snapshot that is of use';
     const unfinished = ({ missing, manifest, height: of }: IncomingSnapshot): void =>
       void (why = `${missing.size} of ${2 ** manifest.depth} parts of the snapshot of block ${of} did not come, or not in time; the others are kept`);
     const incoming = await fetchSnapshot({ genesis, known: known(), directory: files.incoming, above: height() + Math.floor(above / 2), sources, refused, unfinished, stopped: outdated.signal });
+    this.hooks.dropQuestions();
     return incoming ?? (outdated.signal.aborted && !this.#stopped.signal.aborted ? this.#fetch() : why);
   }
 

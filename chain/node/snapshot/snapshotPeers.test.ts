@@ -15,4 +15,20 @@ it('waits longer for parts once more peers were late than can be faulty, and nev
   };
   for (const [peer, what] of [[1, 'part'], [1, 'part'], [2, 'manifest'], [2, 'part']] as const) expect(await waited(peer, what)).toBe(ANSWER_WITHIN_MS);
   expect([await waited(3, 'part'), await waited(3, 'manifest')]).toEqual([NARROW_LINE_MS, ANSWER_WITHIN_MS]);
+  peers.drop();
+  expect(await waited(3, 'part')).toBe(ANSWER_WITHIN_MS);
+});
+
+it('gives a question that is asked again its whole time', async () => {
+  onTestFinished(() => void vi.useRealTimers());
+  vi.useFakeTimers();
+  const peers = new SnapshotPeers({ manifest: () => true, part: () => true }, () => 1);
+  const ask = () => peers.source(1, 'slow').part(1, 0, 0);
+  const first = expect(ask()).rejects.toThrow('it did not answer');
+  vi.advanceTimersByTime(ANSWER_WITHIN_MS - 1);
+  const again = ask();
+  vi.advanceTimersByTime(ANSWER_WITHIN_MS - 1);
+  peers.part(1, 1, 0, []);
+  await first;
+  expect(await again).toEqual([]);
 });

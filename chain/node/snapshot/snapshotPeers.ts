@@ -50,16 +50,18 @@ export class SnapshotPeers {
     this.#answered(`${peer}/${height}/${index}`, records);
   }
 
-  stop(): void {
-    for (const { timer, fail } of this.#waiting.values()) {
-      clearTimeout(timer);
-      fail();
-    }
+  /** No answer is waited for any more, and nobody has been late. */
+  drop(): void {
+    for (const { fail } of this.#waiting.values()) fail();
+    this.#late.clear();
   }
 
   #answer(peer: number, question: string, send: () => boolean, what: 'manifest' | 'part'): Promise<unknown> {
     return new Promise((resolve, reject) => {
+      // Its timer would end this one.
+      this.#waiting.get(question)?.fail();
       const fail = (): void => {
+        clearTimeout(this.#waiting.get(question)?.timer);
         this.#waiting.delete(question);
         reject(new Error('it did not answer'));
       };

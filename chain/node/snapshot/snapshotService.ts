@@ -61,6 +61,7 @@ export class SnapshotService {
         // Only who is at the head makes snapshots: one without any may have joined just now, and be needed for a quorum.
         keepsHistory: () => retainBlocks === undefined && hasHistory(chain.store, snapshotSyncAbove) && (this.#newest > 0 || !this.#maker),
         known: () => chain.knownSet,
+        dropQuestions: () => this.peers.drop(),
         sources: () => hooks.peers().map(({ number, name }) => this.peers.source(number, name)),
         refused: ({ name }, reason) => logger.warn('a snapshot of a validator was refused', { code: 'SnapshotRefused', peer: name, reason }),
         failed: (reason) => logger.warn('no snapshot; fetching the blocks instead', { code: 'NoSnapshot', reason }),
@@ -105,7 +106,6 @@ export class SnapshotService {
 
   /** Resolves when nothing of it uses the store any more. */
   async stop(): Promise<void> {
-    this.peers.stop();
     await this.#catchUp.stop();
     await this.#maker?.settled();
     await this.#pruning;
