@@ -8,15 +8,14 @@ import type { InformerOptions } from '../kube/informer.js';
 import type { ContainerStatus, Pod, PodCondition } from '../kube/kubeObject.js';
 import { containerFacts } from '../policy/pod/containerFacts.js';
 import { extendedNames } from '../policy/pod/effectiveRequests.js';
-import { isProbedElsewhere } from '../policy/pod/hostAccess.js';
-import { containersOf } from '../policy/pod/podFacts.js';
+import { hostAccessGuards } from '../policy/pod/hostAccess.js';
 import { MIRROR_ANNOTATION } from '../policy/pod/podGuards.js';
 import type { ContainerLike, PodSpecLike } from '../policy/pod/podLike.js';
 import { heldByOthers, isInfeasible } from './node/heldByOthers.js';
 
 interface PodCopy extends Pod {
   /** What is known of the parts that were dropped. `verdictBytes`: of the heap, what can be large in what it was admitted with. */
-  whole?: { annotationBytes: number; specHash: string | undefined; verdictBytes: number; namesProbeHost: boolean };
+  whole?: { annotationBytes: number; specHash: string | undefined; verdictBytes: number; reachesNode: boolean };
   isOutline?: true;
 }
 
@@ -61,8 +60,8 @@ export const annotationBytesOf = ({ whole, metadata }: PodCopy): number => whole
 /** Of its whole spec; undefined where that has to be read: once the pod is bound, or if it has no hash. */
 export const specHashOf = (pod: PodCopy): string | undefined => (pod.whole ? pod.whole.specHash : podSpecHash(pod));
 
-/** Whether a probe or hook has the kubelet call another host. Such pods are refused, but may be older than that rule. */
-export const namesProbeHost = ({ whole, spec }: PodCopy): boolean => whole?.namesProbeHost ?? containersOf(spec as PodSpecLike).some(isProbedElsewhere);
+/** Such pods are refused, but one may be older than the rule that refuses it. */
+export const reachesNode = ({ whole, spec }: PodCopy): boolean => whole?.reachesNode ?? orNothing(() => hostAccessGuards({ spec: spec as PodSpecLike }).length) !== 0;
 
 export const isOutline = (pod: PodCopy): boolean => pod.isOutline === true;
 
@@ -75,7 +74,7 @@ export function leanPod(pod: Pod): PodCopy {
     spec: (spec) => changed(spec as Pick<PodSpecLike, 'containers' | 'initContainers' | 'ephemeralContainers' | 'volumes'>, { containers: leanContainers, initContainers: leanContainers, ephemeralContainers: leanContainers, volumes: leanVolumes }),
     status: (status) => changed(status, { conditions: leanConditions, containerStatuses: leanStatuses, initContainerStatuses: leanStatuses }),
   });
-  return { ...lean, whole: { annotationBytes: annotationBytesOf(pod), specHash, verdictBytes, namesProbeHost: namesProbeHost(pod) } };
+  return { ...lean, whole: { annotationBytes: annotationBytesOf(pod), specHash, verdictBytes, reachesNode: reachesNode(pod) } };
 }
 
 /** As one container. */

@@ -24,6 +24,8 @@ describe('into the node', () => {
     ['a right to load code into the kernel', { containers: [{ name: 'a', image: 'i', securityContext: { capabilities: { add: ['SYS_MODULE'] } } }] }],
     ['the same, written as some runtimes take it too', { containers: [{ name: 'a', image: 'i', securityContext: { capabilities: { add: ['cap_sys_module'] } } }] }],
     ['the node’s /proc as the file system of a disk', { containers: [{ name: 'a', image: 'i' }], volumes: [{ name: 'v', iscsi: { targetPortal: '192.0.2.1', iqn: 'iqn.2026-01.example:d', lun: 0, fsType: 'proc' } }] }],
+    ['an NFS server that mount takes for an option', { containers: [{ name: 'a', image: 'i' }], volumes: [{ name: 'v', nfs: { server: '-v', path: '/' } }] }],
+    ['a right to its interfaces', { containers: [{ name: 'a', image: 'i' }], initContainers: [{ name: 'mesh', image: 'i', securityContext: { capabilities: { add: ['NET_ADMIN'] } } }] }],
     ['a probe that has the kubelet call another host', { containers: [{ name: 'a', image: 'i', readinessProbe: { httpGet: { host: 'tenant.example', port: 80 } } }] }],
     ['a right to open the node’s files by number', { containers: [{ name: 'a', image: 'i', securityContext: { capabilities: { add: ['CAP_DAC_READ_SEARCH'] } } }] }],
   ])('by %s is refused', async (_name, spec) => expectRefused(await on.create(on.podOf(spec, {}, { namespace: 'free' })), 'HostAccess'));
@@ -40,6 +42,7 @@ describe('into the node', () => {
     const debug = (name: string, more: object = {}) =>
       kubectl(['patch', 'pod', pod.metadata.name, '-n', 'free', '--subresource=ephemeralcontainers', '-p', JSON.stringify({ spec: { ephemeralContainers: [{ name, image: 'sh:1', ...more }] } })]);
     expectRefused(await debug('root', { securityContext: { privileged: true } }), 'HostAccess', 'privileged container root');
+    expectRefused(await debug('general', { securityContext: { capabilities: { add: ['SYS_PTRACE'] } } }), 'HostAccess', 'kubectl debug --profile=baseline');
     expect((await debug('shell')).code).toBe(0);
   });
 

@@ -56,6 +56,7 @@ describe('decide', () => {
     ['stops', step(pod('a'), 'stop'), { do: 'stop' }],
     ['leaves a pod without a node alone', step(pod('a', { node: null }), 'stop'), { do: 'nothing' }],
     ['removes one whose data the kubelet would carry on', step(leanPod({ ...pod('a'), spec: { nodeName: 'us-1', containers: [{ name: 'a', readinessProbe: { httpGet: { host: 'tenant.example' } } }] } }), 'cut'), { do: 'stop' }],
+    ['removes one that has its node’s interfaces', step(leanPod({ ...pod('a'), spec: { nodeName: 'us-1', containers: [{ name: 'a', securityContext: { capabilities: { add: ['NET_ADMIN'] } } }] } }), 'cut'), { do: 'stop' }],
     ['removes what no NetworkPolicy reaches', step(onNodesNetwork(), 'cut'), { do: 'stop' }],
     ['removes what somebody’s NetworkPolicy would open', decide({ pod: pod('a'), judgement: judged('cut'), region: 'US', neighbours: [], now: NOW, openedBy: 'allow-all' }), { do: 'stop' }],
     ['leaves a pod that goes alone', step(goes(30), 'stop'), { do: 'nothing' }],

@@ -3,7 +3,7 @@ import { isCut, RUNTIME_LABELS } from '../../api/labels.js';
 import { isReady, type Pod } from '../../kube/kubeObject.js';
 import { byText } from '../../policy/compiledPolicySet.js';
 import type { PodSpecLike } from '../../policy/pod/podLike.js';
-import { annotationBytesOf, bytesOfAnnotations, namesProbeHost } from '../podCopy.js';
+import { annotationBytesOf, bytesOfAnnotations, reachesNode } from '../podCopy.js';
 import { isOver, stays } from '../scheduler/decide.js';
 import type { Judgement } from './judge.js';
 import { CUT_POLICY } from './networkPolicies.js';
@@ -136,10 +136,9 @@ function migrate(seen: Seen): Step {
   return hasRoomFor(annotations, pod) ? { do: 'detach', controller: owner.uid, annotations, instead } : instead;
 }
 
-/** What cannot be cut off goes: no NetworkPolicy reaches a pod on its node's own network or the kubelet, nor takes back what another one allows. */
+/** What cannot be cut off goes: no NetworkPolicy holds for the node itself, nor takes back what another one allows. */
 function cut({ pod, openedBy, isBlind, isKeptOpen }: Seen): Step {
-  if (pod.spec['hostNetwork'] === true) return { do: 'stop', why: 'it is on its node’s own network, where nothing cuts it off' };
-  if (namesProbeHost(pod)) return { do: 'stop', why: 'a probe or hook of it has the kubelet call another host, which nothing cuts off' };
+  if (reachesNode(pod)) return { do: 'stop', why: 'it reaches into its node, where nothing cuts it off' };
   if (isKeptOpen) return { do: 'stop', why: `NetworkPolicy ${CUT_POLICY} was changed again and again, or could not be written` };
   if (openedBy !== undefined) return { do: 'stop', why: `NetworkPolicy ${openedBy} would open again what is cut` };
   if (isBlind) return { do: 'stop', why: 'a NetworkPolicy of its namespace cannot be read, and may open again what is cut' };

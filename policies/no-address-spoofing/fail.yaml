@@ -1,4 +1,4 @@
-# The default, a spelling for which containerd drops nothing, an init container, and rights that are added.
+# The default, a spelling for which containerd drops nothing, an init container, and the right added back.
 apiVersion: v1
 kind: Pod
 metadata:
@@ -44,7 +44,7 @@ spec:
 apiVersion: v1
 kind: Pod
 metadata:
-  name: adds-no-network-rights
+  name: adds-no-net-raw
   namespace: payments
   labels:
     enc.metanode.io/data-classification: Internal
@@ -53,12 +53,12 @@ spec:
   containers:
     - name: app
       image: registry.bank.example/app:1
-      securityContext: { capabilities: { drop: [ALL], add: [NET_ADMIN] } }
+      securityContext: { capabilities: { drop: [ALL], add: [NET_RAW] } }
 ---
 apiVersion: v1
 kind: Pod
 metadata:
-  name: adds-no-network-rights.back
+  name: adds-no-net-raw.lower-case
   namespace: payments
   labels:
     enc.metanode.io/data-classification: Internal

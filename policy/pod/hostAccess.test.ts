@@ -4,6 +4,7 @@ import { hostAccessGuards } from './hostAccess.js';
 import type { PodSpecLike } from './podLike.js';
 
 const container = (more: object = {}) => ({ containers: [{ name: 'a', image: 'i', ...more }] }) as PodSpecLike;
+const adding = (...add: string[]) => container({ securityContext: { capabilities: { add } } });
 const mounted = (hostPath: object, readOnly = true, more: object = {}): PodSpecLike => ({ ...container({ volumeMounts: [{ name: 'host', mountPath: '/host', readOnly, ...more }] }), volumes: [{ name: 'host', hostPath }] });
 
 it.each<[string, PodSpecLike, string]>([
@@ -24,6 +25,9 @@ it.each<[string, PodSpecLike, string]>([
   ['mounts any disk of the node', { volumes: [{ name: 'd', fc: { wwids: ['x'] } }] }, 'fc volume d'],
   ['has the node mount a disk of its own making', { volumes: [{ name: 'd', iscsi: { targetPortal: 'tenant.example', iqn: 'iqn.2026-01.example:d', lun: 0 } }] }, 'iscsi volume d'],
   ['has a driver mount the node’s processes', { volumes: [{ name: 'd', csi: { driver: 'disk.example', fsType: 'proc' } }] }, 'the fsType of volume d'],
+  ['gives mount an option for a server', { volumes: [{ name: 'd', nfs: { server: '-v', path: '/' } }] }, 'the server of nfs volume d'],
+  ['has the node read a key file of its choice', { volumes: [{ name: 'd', cephfs: { monitors: ['a'] } }] }, 'cephfs volume d'],
+  ...['NET_ADMIN', 'SYS_PTRACE', 'SYSLOG', 'MAC_ADMIN', 'ALL', 'OF_A_LATER_KERNEL'].map((right): [string, PodSpecLike, string] => [`adds ${right}`, adding(right), `capability ${right} of container a`]),
   ['has a driver run', { volumes: [{ name: 'd', flexVolume: { driver: 'x/y' } }] }, 'flexVolume volume d'],
   ['takes what pods of other nodes send to those there', container({ ports: [{ containerPort: 8472, hostPort: 8_472 }] }), 'hostPort 8472 of container a'],
   ['takes what is sent to its kubelet', container({ ports: [{ containerPort: 8443, hostPort: 10_250 }] }), 'hostPort 10250 of container a'],
@@ -41,6 +45,8 @@ it.each<[string, PodSpecLike]>([
   ['is probed at its own address', container({ livenessProbe: { httpGet: { host: '', port: 80, httpHeaders: [{ name: 'Host', value: 'shop.example' }] } } })],
   ['has disks with usual file systems', { volumes: [{ name: 'a', csi: { driver: 'disk.example' } }, { name: 'b', awsElasticBlockStore: { volumeID: 'v', fsType: 'xfs' } }, { name: 'c', emptyDir: null }] }],
   ['has a hook that calls localhost', container({ lifecycle: { preStop: { httpGet: { host: 'localhost', port: 9091 } } } })],
+  ['adds what databases and web servers do', adding('IPC_LOCK', 'SYS_NICE', 'SYS_RESOURCE', 'NET_BIND_SERVICE', 'cap_chown')],
+  ['has shares of NFS servers', { volumes: ['nfs-1.example.org', '10.0.0.1', 'fd00::1', '[fd00::1]'].map((server) => ({ name: 'd', nfs: { server, path: '/' } })) }],
   ['looks at time zones', mounted({ path: '/usr/share/zoneinfo', type: 'Directory' })],
   ['has the time of one', mounted({ path: '/usr/share/zoneinfo/America/Port-au-Prince', type: 'File' })],
   ['has the time of the node', mounted({ path: '/etc/localtime', type: 'File' })],
@@ -49,3 +55,6 @@ it.each<[string, PodSpecLike]>([
   ['looks at all of them, and can write nowhere', mounted({ path: '/usr' }, true, { recursiveReadOnly: 'Enabled' })],
   ['serves on ports that no part of the node has', container({ ports: [{ containerPort: 8080, hostPort: 80 }, { containerPort: 9090 }, { containerPort: 50_000, hostPort: 50_000, protocol: 'UDP' }] })],
 ])('not one that %s', (_name, spec) => expect(hostAccessGuards({ spec })).toEqual([]));
+
+it.each([['SYS_PTRACE', /^give kubectl debug --profile=baseline, or leave/], ['NET_ADMIN', /^have a service mesh use its CNI plugin, or leave/], ['SYS_ADMIN', /^leave that out/]])('says how to do without %s', (right, cure) =>
+  expect(hostAccessGuards({ spec: adding(right) })[0]?.cure).toMatch(cure));

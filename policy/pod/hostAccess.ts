@@ -13,8 +13,16 @@ const LOOKED_AT = ['/etc/localtime', '/etc/timezone', '/lib/modules', '/usr', TI
 /** Of it one folder at a time: SUSE has a file system of its own at /usr/local, where k3s and RKE2 have their programs. */
 const BY_FOLDER = '/usr';
 const OF_PROGRAMS = ['/lib/modules', BY_FOLDER];
-/** Of a node's own rights: load code into its kernel, read its memory, open its files by number or set its clock, by which a validator may be too far off to take any verdict. */
-const ROOT_OF_NODE = new Set(['ALL', 'BPF', 'DAC_READ_SEARCH', 'PERFMON', 'SYS_ADMIN', 'SYS_BOOT', 'SYS_MODULE', 'SYS_RAWIO', 'SYS_TIME']);
+/**
+ * What a container may add: what containerd gives anyway, and what databases ask for. Others do not end at the container even where they seem to: NET_ADMIN has the
+ * node's interfaces through the pod's veth, and SYS_PTRACE the runtime's own process, which enters with all rights for an exec probe.
+ */
+const OF_CONTAINER = new Set([
+  ...['', 'AUDIT_WRITE', 'CHOWN', 'DAC_OVERRIDE', 'FOWNER', 'FSETID', 'KILL', 'MKNOD', 'NET_BIND_SERVICE', 'NET_RAW', 'SETFCAP', 'SETGID', 'SETPCAP', 'SETUID', 'SYS_CHROOT'],
+  ...['IPC_LOCK', 'IPC_OWNER', 'LEASE', 'NET_BROADCAST', 'SYS_NICE', 'SYS_RESOURCE'],
+]);
+/** Who adds these mostly does not know it. */
+const WITHOUT = { NET_ADMIN: 'have a service mesh use its CNI plugin', SYS_PTRACE: 'give kubectl debug --profile=baseline' };
 /**
  * On which SSH, the node's own resolver, etcd, the API server, the kubelet and the rest of the control plane listen, and pod networks: BGP, VXLAN, Geneve, Typha,
  * WireGuard. What is sent there goes to the pod that has the port, commands for other pods and their data too; also what the node sends to itself.
@@ -31,7 +39,9 @@ const PORTS_OF_NODE = new Set([
 /** Other container runtimes are sent that at a port which Linux gives them when they start. */
 const isGivenOut = (port: number, protocol: string) => protocol === 'TCP' && port >= 32_768 && port <= 60_999;
 /** Volumes that are made on the node by its root: by git, on whatever the pod names (CVE-2024-10220), by a driver, of any disk of the node that the pod names, or of one whose bytes its tenant serves. */
-const BY_ROOT = ['gitRepo', 'flexVolume', 'fc', 'iscsi', 'rbd'] as const;
+const BY_ROOT = ['gitRepo', 'flexVolume', 'fc', 'iscsi', 'rbd', 'cephfs'] as const;
+/** A host's name or address: the kubelet hands an NFS server to mount as it is. */
+const HOST = /^[\w[:][\w.:%[\]-]*$/;
 /** Kubelet and drivers hand a volume's fsType to mount as it is, and one such as proc or cgroup2 shows the node whatever the device. */
 const FILE_SYSTEMS: readonly unknown[] = ['', 'ext2', 'ext3', 'ext4', 'xfs', 'btrfs', 'ntfs', 'NTFS', 'nfs', 'nfs4', 'cifs', 'smb'];
 
@@ -48,13 +58,13 @@ interface HostPath {
   path?: string;
   type?: string;
 }
-type Spec = Omit<PodSpecLike, 'volumes'> & { volumes?: ({ name?: string; hostPath?: HostPath } & Partial<Record<(typeof BY_ROOT)[number], object>>)[] };
+type Spec = Omit<PodSpecLike, 'volumes'> & { volumes?: ({ name?: string; hostPath?: HostPath; nfs?: { server?: unknown } } & Partial<Record<(typeof BY_ROOT)[number], object>>)[] };
 
 const containersOf = (spec: Spec) => (['initContainers', 'containers', 'ephemeralContainers'] as const).flatMap((list) => (spec[list] ?? []) as Container[]);
 
 function ofContainer({ name = '', securityContext = {}, ports = [] }: Container): string[] {
   const { privileged, capabilities, windowsOptions } = securityContext;
-  const rights = (capabilities?.add ?? []).filter((one) => ROOT_OF_NODE.has(one.toUpperCase().replace(/^CAP_/, '')));
+  const rights = (capabilities?.add ?? []).filter((one) => !OF_CONTAINER.has(one.toUpperCase().replace(/^CAP_/, '')));
   return [
     ...(privileged === true ? [`privileged container ${name}`] : []),
     ...(windowsOptions?.hostProcess === true ? [`host process ${name}`] : []),
@@ -80,7 +90,8 @@ function ofVolumes(spec: Spec): string[] {
   return (spec.volumes ?? []).flatMap(({ name = '', hostPath, ...others }) => {
     const byRoot = BY_ROOT.find((type) => others[type]);
     if (byRoot) return [`${byRoot} volume ${name}`];
-    if (Object.values<{ fsType?: unknown } | null>(others).some((source) => !FILE_SYSTEMS.includes(source?.fsType ?? ''))) return [`the fsType of volume ${name}`];
+    if (typeof others.nfs?.server === 'string' && !HOST.test(others.nfs.server)) return [`the server of nfs volume ${name}, which is no host’s name or address`];
+    if ((Object.values(others) as ({ fsType?: unknown } | null)[]).some((source) => !FILE_SYSTEMS.includes(source?.fsType ?? ''))) return [`the fsType of volume ${name}`];
     return hostPath && reaches(name, hostPath) ? [`hostPath ${hostPath.path ?? ''}${isMade(hostPath) ? ` of type ${hostPath.type}` : ''}`] : [];
   });
 }
@@ -89,9 +100,7 @@ function ofVolumes(spec: Spec): string[] {
 const LOOPBACK = ['localhost', '127.0.0.1', '::1'];
 
 /** The kubelet calls a probe's host from the node, where no NetworkPolicy holds, and follows redirects to the same name: which may be a pod's address and one outside. */
-export const isProbedElsewhere = (container: Container): boolean => probeHostsOf(container).some((host) => !LOOPBACK.includes(host));
-
-const ofProbes = (container: Container): string[] => (isProbedElsewhere(container) ? [`the host in a probe or hook of container ${container.name ?? ''}`] : []);
+const ofProbes = (container: Container): string[] => (probeHostsOf(container).some((host) => !LOOPBACK.includes(host)) ? [`the host in a probe or hook of container ${container.name ?? ''}`] : []);
 
 function waysIn(spec: Spec): string[] {
   const flags = ['hostPID', 'hostIPC', 'hostNetwork'].filter((flag) => spec[flag] === true).map((flag) => `spec.${flag}`);
@@ -105,11 +114,12 @@ const MOST_NAMED = 16;
 export function hostAccessGuards({ spec = {} }: PodLike): Violation[] {
   const ways = waysIn(spec as Spec);
   if (ways.length === 0) return [];
+  const hints = Object.entries(WITHOUT).flatMap(([right, hint]) => (ways.some((way) => way.startsWith(`capability ${right} `)) ? `${hint}, or ` : []));
   return [
     guard(
       'HostAccess',
       `it would reach into its node by ${ways.slice(0, MOST_NAMED).join(', ')}${ways.length > MOST_NAMED ? ' and more' : ''}, and so into pods that were placed there under a verdict`,
-      `leave that out (of the host, ${LOOKED_AT.join(', ')} may be mounted readOnly, ${BY_FOLDER} by a subPath alone; a subPath there and in /lib/modules is one folder deep, or below share, src or include); or run it with the control plane in kube-system, or in a namespace that the chart's webhooks.hostNamespaces (--host-namespaces) names`,
+      `${hints.join('')}leave that out (of the host, ${LOOKED_AT.join(', ')} may be mounted readOnly, ${BY_FOLDER} by a subPath alone; a subPath there and in /lib/modules is one folder deep, or below share, src or include); or run it with the control plane in kube-system, or in a namespace that the chart's webhooks.hostNamespaces (--host-namespaces) names`,
     ),
   ];
 }
