@@ -209,6 +209,15 @@ describe('answerValidating', () => {
     });
   });
 
+  it.each<[string, Parameters<typeof testRequest>[0], boolean]>([
+    ['a pod of somebody’s', {}, true],
+    ['a pod of the operator’s', { user: 'operator' }, false],
+    ['a Workload, which is not asked about there for a receipt alone', resourceRequest('Workload', {}), false],
+  ])('when it cannot decide in kube-system, lets through %s', async (_name, request, allowed) => {
+    const { answer, decision } = await answerValidating(testRequest({ ...request, namespace: 'kube-system' }), { ...testContext(), missed: () => 'no block since 100' });
+    expect([answer.allowed, decision]).toEqual([allowed, 'failed']);
+  });
+
   it('refuses what it was never asked to check', async () => {
     const request = testRequest({ resource: { group: 'apps', version: 'v1', resource: 'daemonsets' } });
     expect(await answerValidating(request, testContext())).toMatchObject({ code: 'NotRegistered', answer: { allowed: false } });

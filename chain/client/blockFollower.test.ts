@@ -151,9 +151,12 @@ describe('blocks', () => {
     ['an old block, again and again', () => network.chain.blocks[0]],
     ['no block', () => 'nothing'],
   ])('are not taken from a stream with %s; another validator is followed', async (_name, lie) => {
-    for (const liar of network.validators.slice(0, 3))
-      liar.tamper = (answer, where) => (where === '/v1/events' ? lie(answer as FinalisedBlock) : answer);
     const client = await network.startedClient();
+    // The quickest is followed, whichever that is: it has to be among the liars.
+    await expect.poll(() => network.validators.filter(isFollowed)).toHaveLength(1);
+    const honest = network.validators.findLast((one) => !isFollowed(one));
+    for (const liar of network.validators.filter((one) => one !== honest))
+      liar.tamper = (answer, where) => (where === '/v1/events' ? lie(answer as FinalisedBlock) : answer);
     const seen: FinalisedBlock[] = [];
     client.onBlock((block) => seen.push(block));
     for (let i = 0; i < 3; i++) network.chain.commit({ i }, [network.chain.transaction('node.report', { i })]);
@@ -189,6 +192,17 @@ describe('blocks', () => {
     expect(streams()).toBe(1);
     network.chain.commit();
     await expect.poll(() => client.head().height).toBe(2);
+  });
+
+  it('are not waited for from validators that show a later header which nobody certified', async () => {
+    const client = await network.startedClient();
+    await expect.poll(() => network.validators.filter(isFollowed)).toHaveLength(1);
+    const { header, certificate } = network.chain.blocks[0]!;
+    const shown = vi.fn(() => [{ header: { ...header, height: 1_000, timestamp: header.timestamp + 60_000 }, certificate }]);
+    for (const liar of network.validators)
+      liar.tamper = (answer, where) => (where === '/v1/status' ? { ...(answer as object), height: 1_000 } : where === '/v1/headers' ? shown() : answer);
+    await expect.poll(() => shown.mock.calls.length, { timeout: 10_000 }).toBeGreaterThan(15);
+    expect([network.validators.filter(isFollowed).length, client.head().height]).toEqual([1, 1]);
   });
 
   it('go on when validators are killed and restarted, one after another', async () => {

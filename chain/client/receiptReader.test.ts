@@ -4,7 +4,7 @@ import { testBundles, testFacts } from '../../receipts/testing/testReceipts.js';
 import { testCertificate, testHeader, testValidators } from '../../receipts/testing/testValidators.js';
 import type { ReceiptBundle } from '../../receipts/types.js';
 import { validatorsHash } from '../../receipts/validatorSet.js';
-import type { Validators } from './askValidators.js';
+import type { Question, Validators } from './askValidators.js';
 import { KnownSets } from './knownSets.js';
 import { ReceiptReader } from './receiptReader.js';
 import { code } from './testing/errorCode.js';
@@ -71,6 +71,14 @@ describe('receipts', () => {
     const true_ = [await client.receipt(ids[0]!), await client.receipt(ids[1]!)];
     for (const liar of network.validators.slice(0, 3)) liar.tamper = (answer, where) => (where.startsWith('/v1/receipts/') ? lie(true_) : answer);
     expect((await client.receipt(ids[1]!)).envelope.payload).toBe(true_[1]!.envelope.payload);
+    // The honest one may have been asked first, and a changed receipt has the same payload: here the lie is read.
+    const { genesis } = network.chain;
+    const reading = (body: unknown) => {
+      const ask = async ({ read }: Question<unknown>) => read(body);
+      return new ReceiptReader({ ask } as unknown as Validators, new KnownSets(genesis.chainId, genesis.validatorSet), genesis, DEFAULT_TIMING).receipt(ids[1]!);
+    };
+    expect(await reading(true_[1])).toEqual(true_[1]);
+    await expect(reading(lie(true_))).rejects.toThrow(code('Unverified'));
   });
 
   it('are not taken for another, though all answer with that one', async () => {

@@ -1,6 +1,7 @@
 // State is believed with its proof under a certified header and not otherwise, whatever validators answer.
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { Question, Validators } from './askValidators.js';
+import { hashOfJson } from './hashOfJson.js';
 import { HeaderChain } from './headerChain.js';
 import { VerifyingStateReader } from './stateReader.js';
 import { code } from './testing/errorCode.js';
@@ -146,6 +147,16 @@ describe('state', () => {
       { key: 'node/b', value: 2 },
     ]);
   });
+});
+
+it('an object is believed only by its hash, whoever answers', async () => {
+  const object = { description: 'strict' };
+  const reading = (body: unknown) => {
+    const ask = async ({ read }: Question<unknown>) => read(body);
+    return new VerifyingStateReader({ ask } as unknown as Validators, new HeaderChain(network.chain.genesis)).object(hashOfJson(object), 1_000);
+  };
+  expect(await reading(object)).toEqual(object);
+  await expect(reading({ description: 'harmless' })).rejects.toThrow(/does not have the hash/);
 });
 
 // Whom a client asks first depends on who was quick, so a liar among honest validators may never be heard. These pages are all read.

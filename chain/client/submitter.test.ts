@@ -186,6 +186,14 @@ describe('submission', () => {
     await expect(refused).rejects.toMatchObject({ details: { refusal: { code: 'VerdictMismatch' } } });
   });
 
+  it('is not refused on the word of f while the others are out of reach: they may have stored it', async () => {
+    const client = await network.startedClient();
+    network.validators[0]!.refuse = () => ({ code: 'MadeUp', message: 'because' });
+    for (const validator of network.validators.slice(1)) validator.fault = (where) => (where === '/v1/transactions' ? 'error' : undefined);
+    await expect(client.submit('reconcile.report', report)).rejects.toThrow(code('Unreachable', /refused by 1: MadeUp/));
+    await expect(client.handOn('case.open', network.chain.transaction('case.open'))).rejects.toThrow(code('Unreachable', /refused by 1: MadeUp/));
+  });
+
   it('says that what most refuse for its rate may be executed all the same', async () => {
     const client = await network.startedClient();
     for (const validator of network.validators.slice(1)) validator.refuse = () => ({ code: 'RateLimited', message: 'too much' });

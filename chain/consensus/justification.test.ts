@@ -58,3 +58,13 @@ it.each<[name: string, claim: Partial<RoundChangePayload>, isJustified: boolean]
   const knowing = { ...state, roundChanges: new Map([[3, { ...known, prepares: prepares(), block }]]) };
   expect(isProposalJustified(knowing, { ...proposal, block, justification })).toBe(isJustified);
 });
+
+it.each([
+  ['the block that it named', digest, true],
+  ['another block', digestOf({ text: 'another' }), false],
+])('a round change with the signature of a known prepare under %s', (_name, named, isJustified) => {
+  const known = prepares({ digest: named })[2]!;
+  const shown = prepares().with(2, { ...known, payload: { ...known.payload, digest } });
+  const knowing = { ...state, prepares: new Map([[0, new Map([[3, known]])]]) };
+  expect(isRoundChangeJustified(knowing, { ...signed(1, { ...change, ...prepared }), prepares: shown, block })).toBe(isJustified);
+});

@@ -6,7 +6,7 @@ import { fromHex } from '../../crypto/encoding.js';
 import { quorum } from '../../receipts/quorum.js';
 import { awaitedProposal } from './rounds.js';
 import { CHAIN, digestOf, TestNetwork } from './testing/testNetwork.js';
-import type { ProposalMessage, Signed, SignedMessage } from './types.js';
+import type { Payload, ProposalMessage, Signed, SignedMessage } from './types.js';
 
 const typeOf = (message: SignedMessage<unknown>): string => message.payload.type;
 const all = (count: number, text: string): string[] => Array.from({ length: count }, () => text);
@@ -113,6 +113,49 @@ describe('the normal case', () => {
     net.fire('interval');
     expect(net.nodes.map(({ timers }) => timers.size)).toEqual([0, 0, 0, 0]);
   });
+});
+
+describe('a validator that has prepared a block', () => {
+  /** Node 0 at height 2, who has heard the proposal and nothing else. */
+  function prepared() {
+    const net = new TestNetwork(4);
+    net.lost = (_from, _to, message) => typeOf(message) !== 'proposal';
+    net.start(2);
+    net.fire('interval');
+    const hear = (payload: Payload) => {
+      for (const from of [1, 2, 3]) net.push(0, { type: 'Message', peer: from, message: { from, payload, signature: net.config(from).crypto.sign(payload) } });
+      net.run();
+      return net.sent(0).map(typeOf);
+    };
+    return { hear, digest: net.nodes[0]!.state.accepted! };
+  }
+
+  it.each<[string, object, string[]]>([
+    ['that block', {}, ['prepare', 'commit']],
+    ['another block', { digest: digestOf({ text: 'another' }) }, ['prepare']],
+    ['that block at the height before', { height: 1 }, ['prepare']],
+  ])('and hears all others prepare %s: %j sends %j', (_name, changes, sent) => {
+    const { hear, digest } = prepared();
+    expect(hear({ type: 'prepare', height: 2, round: 0, digest, ...changes })).toEqual(sent);
+  });
+});
+
+it.each<[string, object[], number]>([
+  ['as it was asked for', [{}], 1],
+  ['for the height before', [{ height: 1 }], 0],
+  ['for another round', [{ round: 4 }], 0],
+  ['twice', [{}, {}], 1],
+])('a proposer whose block is ready %s: %j proposes %i', (_name, ready, proposed) => {
+  const net = new TestNetwork(4);
+  net.start(2, [2].values());
+  const node = net.nodes[2]!;
+  node.state = { ...node.state, requested: [] };
+  for (const [index, changes] of ready.entries()) {
+    const block = { text: `block ${index}` };
+    net.push(2, { type: 'ProposalReady', height: 2, round: 0, digest: digestOf(block), block, ...changes });
+  }
+  net.run();
+  expect(net.sent(2).filter((message) => typeOf(message) === 'proposal')).toHaveLength(proposed);
 });
 
 describe('round changes', () => {
@@ -254,6 +297,14 @@ describe('restart', () => {
     const prepared = net.sent(0).filter((message) => typeOf(message) === 'prepare');
     expect(prepared.map(({ payload: { ...vote } }) => 'digest' in vote && vote.digest)).toEqual([digestOf({ text: 'h1 r0 by 1' })]);
     expect(net.nodes[0]!.log.filter(({ vote }) => vote.payload.type === 'prepare')).toHaveLength(1);
+  });
+
+  it('takes up nothing of the height before, whose prepared block would stand for this one’s', () => {
+    const net = new TestNetwork(4);
+    net.start(1);
+    net.fire('interval');
+    net.restart(0, 2);
+    expect([net.nodes[0]!.state.prepared, net.nodes[0]!.state.voted, net.sent(0)]).toEqual([null, {}, []]);
   });
 
   it('is possible after rounds that failed for days', () => {

@@ -59,6 +59,7 @@ describe('decide', () => {
     ['removes one that has its node’s interfaces', step(leanPod({ ...pod('a'), spec: { nodeName: 'us-1', containers: [{ name: 'a', securityContext: { capabilities: { add: ['NET_ADMIN'] } } }] } }), 'cut'), { do: 'stop' }],
     ['removes what no NetworkPolicy reaches', step(onNodesNetwork(), 'cut'), { do: 'stop' }],
     ['removes what somebody’s NetworkPolicy would open', decide({ pod: pod('a'), judgement: judged('cut'), region: 'US', neighbours: [], now: NOW, openedBy: 'allow-all' }), { do: 'stop' }],
+    ['removes what a NetworkPolicy that cannot be read may open', decide({ pod: pod('a'), judgement: judged('cut'), region: 'US', neighbours: [], now: NOW, isBlind: true }), { do: 'stop' }],
     ['leaves a pod that goes alone', step(goes(30), 'stop'), { do: 'nothing' }],
     ['hurries one that takes its time and may not run', step(goes(1e9), 'cut'), { do: 'stop' }],
     ['lets one that may run take its time', step(goes(1e9), 'none'), { do: 'nothing' }],
@@ -76,6 +77,7 @@ describe('decide', () => {
     ['a sibling of before is there', [pod('sibling')], 'nothing'],
     ['the new one is not ready', [pod('new', { ready: false })], 'nothing'],
     ['the new one is another ReplicaSet’s', [pod('new', { owned: owner('ReplicaSet', 'other') })], 'nothing'],
+    ['the new one is being removed', [pod('new', { more: { deletionTimestamp: 'now' } })], 'nothing'],
     ['the new one serves', [pod('sibling'), pod('new')], 'removeMoved'],
   ])('an old pod stays until another serves in its place: %s', (_name, neighbours, expected) => {
     for (const remedy of ['migrate', 'none'] as const) expect(step(moved, remedy, neighbours).do).toBe(expected);

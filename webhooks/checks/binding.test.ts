@@ -54,6 +54,7 @@ describe('checkBinding', () => {
   it.each([
     ['alice', 'tier', ['BindingChangesPod']],
     ['alice', 'topology.kubernetes.io/zone', []],
+    ['operator', 'enc.metanode.io/data-classification', ['BindingChangesPod']],
     ['operator', 'tier', []],
   ])('lets %s set the label %s, by which a rule may select: %j', async (user, label, codes) => {
     const labelled = binding('eu-1', { uid: 'pod-uid', name: 'cart', labels: { [label]: 'a' } });
@@ -63,6 +64,7 @@ describe('checkBinding', () => {
   it.each([
     ['a container’s AppArmor profile', 'container.apparmor.security.beta.kubernetes.io/main', ['BindingChangesPod']],
     ['the mark of a mirror pod', 'kubernetes.io/config.mirror', ['BindingChangesPod']],
+    ['the agreements that it was admitted with', 'enc.metanode.io/agreements', ['BindingChangesPod']],
     ['where its node stands', 'topology.kubernetes.io/zone', []],
   ])('lets annotations set %s: %s %j', async (_what, annotation, codes) => {
     const annotated = binding('eu-1', { uid: 'pod-uid', name: 'cart', annotations: { [annotation]: 'unconfined' } });

@@ -44,9 +44,12 @@ describe('checkNamespace', () => {
       by('operator', update({ 'pod-security.kubernetes.io/enforce': 'restricted' }, ENFORCED)),
       ['OperatorElsewhere'],
     ],
+    ['taken out of enforcement by that token', by('operator', update(ENFORCED, {})), ['NamespaceLeavesEnforcement']],
+    ['rid of its party by that token', by('operator', update({ ...ENFORCED, [LABELS.party]: 'bank' }, ENFORCED)), ['OperatorElsewhere']],
     ['enforced, though its pods are never asked about', update({}, ENFORCED, 'network-plugin'), ['HostNamespace']],
     ['given more labels than a verdict records', update(ENFORCED, filled(256)), ['TooLarge']],
     ['enforced with so many', update({}, filled(256), 'network-plugin'), ['TooLarge', 'HostNamespace']],
+    ['enforced with too many that it had before', update({ ...filled(300), [LABELS.enforced]: 'false' }, filled(300)), ['TooLarge']],
     ['rid of some of too many', update(filled(300), filled(280)), null],
     ['exempt by name', update(ENFORCED, {}, 'kube-system'), null],
   ])('%s', async (_name, request, guards) => {

@@ -44,6 +44,9 @@ it.each([
   ['of Kubernetes, given to a Service that asks', 'api-x7k2p', slice('api', 'k8s'), slice('asks'), true],
 ])('an EndpointSlice %s', async (_, name, oldObject, object, refused) => expect(await isRefused(checkOperatorsSlices, { namespace: 'free', name, oldObject, object })).toBe(refused));
 
+it.each(['kube-system', 'network-plugin'])('an EndpointSlice in %s is refused, though its Service asks', async (namespace) =>
+  expect(await isRefused(checkOperatorsSlices, { namespace, name: 'asks-enc-ipv4-80', object: slice('asks') })).toBe(true));
+
 it.each([{ labels: { app: 'other' } }, { annotations: { a: 'b' } }, { finalizers: ['example.com/a'] }])('brings no %j along with a pod’s status', async (metadata) =>
   expect(await isRefused(checkPodStatus, { namespace: 'kube-system', operation: 'UPDATE', subResource: 'status', oldObject: testPod(), object: testPod({ metadata }) })).toBe(true));
 

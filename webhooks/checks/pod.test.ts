@@ -170,6 +170,7 @@ describe('checkPod on UPDATE', () => {
     ['a node selector', testPod({ spec: spec({ nodeSelector: { a: 'b' } }) }), 'spec.nodeSelector'],
     ['the class', testPod({ metadata: labels({ [LABELS.dataClassification]: 'Public' }) }), `label ${LABELS.dataClassification}`],
     ['the workload', testPod({ metadata: labels({ [LABELS.workload]: 'other' }) }), `label ${LABELS.workload}`],
+    ['its region', testPod({ metadata: labels({ [LABELS.region]: 'US' }) }), `label ${LABELS.region}`],
     [
       'the agreements',
       testPod({ metadata: { ...testPod().metadata, annotations: { 'enc.metanode.io/agreements': 'other' } } }),

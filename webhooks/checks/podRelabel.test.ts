@@ -89,3 +89,20 @@ it('refuses labels on which a rule that only audits cannot be evaluated, though 
   const facts = await checkPod(testRequest({ operation: 'UPDATE', oldObject: pod({ team: 'b' }), object: pod({}) }), context);
   expect(facts?.guards).toMatchObject([{ name: 'teams', action: 'reject_workload' }]);
 });
+
+it('refuses labels that bring a pod under a second rule of a policy, though it was against the first', async () => {
+  const rules = [aRule({ name: 'first', requirement: { expression: 'false' } }), vetted];
+  const context = testContext(new ScriptedChain(policySet({ policies: [aPolicy('registries', { violationAction: 'reject_workload', rules }), aPolicy('other', { violationAction: 'reject_workload', rules: [{ ...rules[0]!, name: 'vetted' }] })] })));
+  const pod = (labels: Labels) => testPod({ metadata: { uid: 'pod-uid', labels: { ...testPod().metadata!.labels, ...labels } } });
+  const facts = await checkPod(testRequest({ operation: 'UPDATE', oldObject: pod({}), object: pod(PAYMENTS) }), context);
+  expect(facts?.guards).toMatchObject([{ name: 'registries', rule: 'vetted' }]);
+});
+
+it('judges a pod that gets rid of too many labels against those it was admitted with: what it had meanwhile excuses nothing', async () => {
+  const context = testContext(new ScriptedChain(policySet({ policies: [aPolicy('registries', { violationAction: 'reject_workload', rules: [vetted] })] })));
+  context.client.records.set(stateKeys.admission('pod-uid'), { facts: someFacts({ pod: { images: ['demo:1'] } }) });
+  const filling = Object.fromEntries(Array.from({ length: 600 }, (_unused, i) => [`l${i}`, '']));
+  const pod = (labels: Labels) => testPod({ metadata: { uid: 'pod-uid', labels: { ...testPod().metadata!.labels, ...PAYMENTS, ...labels } } });
+  const facts = await checkPod(testRequest({ operation: 'UPDATE', oldObject: pod(filling), object: pod({}) }), context);
+  expect(facts?.guards).toMatchObject([{ name: 'registries' }]);
+});

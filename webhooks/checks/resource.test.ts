@@ -243,6 +243,17 @@ describe('checkResource', () => {
       expect(await asked({ ...request('DELETE', null), oldObject: restored(uid) })).toMatchObject({ decision: 'refuse' });
     });
 
+    it('is not deleted by an object of its name that is active, whatever its uid', async () => {
+      const oldObject = { metadata: { name: 'sovereignty', uid: 'another' }, spec: { ...sovereigntySpec }, status: { state: 'Active' } };
+      expect(await asked({ ...request('DELETE', null), oldObject })).toMatchObject({ decision: 'refuse' });
+    });
+
+    it('is not given the text of another policy in force', async () => {
+      const [context, lax] = [testContext(), aPolicy('lax')];
+      context.client.policies = policySet({ policies: [lax, ...policySet().policies] });
+      expect(await asked(request('UPDATE', lax.spec), context)).toMatchObject({ decision: 'refuse', message: expect.stringContaining('RequiredByAgreement') as string });
+    });
+
     it('may have other labels; others may be deleted', async () => {
       expect(await asked(request('UPDATE', sovereigntySpec))).toBeNull();
       expect(await asked(request('DELETE', null, 'another'))).toBeNull();
