@@ -7,7 +7,7 @@ const may = {
   chain: ['crypto', 'receipts', 'policy', 'api'],
   kube: ['api'],
   operator: ['kube', 'api', 'policy', 'receipts', 'chain/client', 'chain/types', 'chain/courtTypes', 'chain/governanceTypes', 'chain/instructionTypes'],
-  // Of the ledger only the shape of a verdict's facts: a copy of its bounds would drift.
+  // Of the ledger only the shapes of a verdict's facts and of a case: a copy of their bounds would drift.
   webhooks: ['kube', 'api', 'policy', 'receipts', 'chain/client', 'chain/types', 'chain/ledger/admission/admissionShapes', 'chain/ledger/court/courtShapes'],
   services: ['api', 'policy', 'receipts', 'chain/client', 'chain/types', 'chain/courtTypes'],
 };
