@@ -10,9 +10,15 @@ import { untolerated } from './tolerates.js';
 type Identity = Pick<PlacedPod, 'namespace' | 'labels'>;
 
 /** Which pods the term means. */
-export function termSelecting({ namespaces, selector }: PodTerm): (pod: Identity) => boolean {
+function termSelecting({ namespaces, selector }: PodTerm): (pod: Identity) => boolean {
   const isSelected = selecting(selector);
   return ({ namespace, labels }) => namespaces.includes(namespace) && isSelected(labels);
+}
+
+/** Which pods one has to be near: those that all terms mean (kube-scheduler: podMatchesAllAffinityTerms), and none without a term. */
+export function nearSelecting(terms: readonly PodTerm[]): (pod: Identity) => boolean {
+  const each = terms.map(termSelecting);
+  return (pod) => each.length > 0 && each.every((isMeant) => isMeant(pod));
 }
 
 /** How many of the pods that `chosen` selects are in each place. */
@@ -80,11 +86,9 @@ function countSpread(term: SpreadConstraint, me: Identity, placed: readonly Plac
   return { term, counts, self: isSelected(me.labels), least: places.size === 0 ? 0 : least };
 }
 
-/** A pod counts only if all terms mean it (kube-scheduler: podMatchesAllAffinityTerms). */
 function countNear(terms: readonly PodTerm[], me: Identity, placed: readonly PlacedPod[], nodes: Nodes): Counted<PodTerm>[] {
   if (terms.length === 0) return [];
-  const each = terms.map(termSelecting);
-  const isMeant = (pod: Identity) => each.every((isSelected) => isSelected(pod));
+  const isMeant = nearSelecting(terms);
   const [meant, self] = [placed.filter(isMeant), isMeant(me)];
   return terms.map((term) => ({ term, counts: countByPlace(term.topologyKey, meant, nodes, () => true), self }));
 }

@@ -10,6 +10,8 @@ function given<T extends object>(members: { [K in keyof T]: T[K] | undefined }):
 
 const sortedOnce = (names: readonly string[]) => [...new Set(names)].toSorted();
 const orNothing = <T>(list: T[]): T[] | undefined => (list.length > 0 ? list : undefined);
+/** A name that begins with CAP_ is a capability to CRI-O, and none to containerd: it may add one, and may drop none. */
+export const capabilityAddedBy = (name: string): string => name.toUpperCase().replace(/^CAP_/, '');
 const capabilities = (names: readonly string[] = []) => orNothing(sortedOnce(names.filter(Boolean)));
 
 /** Its own, or else those of the whole pod. */
@@ -43,8 +45,7 @@ function securityOf({ securityContext: own = {} }: ContainerLike, pod: PodSecuri
     runAsNonRoot,
     runAsUser,
     readOnlyRootFilesystem: own.readOnlyRootFilesystem === true ? true : undefined,
-    // A name that begins with CAP_ is a capability to CRI-O, and none to containerd: it may add one, and may drop none.
-    capabilitiesAdded: capabilities(own.capabilities?.add?.map((name) => name.toUpperCase().replace(/^CAP_/, ''))),
+    capabilitiesAdded: capabilities(own.capabilities?.add?.map(capabilityAddedBy)),
     capabilitiesDropped: capabilities(own.capabilities?.drop),
     seccompProfile: seccompProfile?.type,
     appArmorProfile: appArmorProfile?.type,

@@ -1,7 +1,7 @@
 // Pods that would reach into the node that they run on, and so into every pod that was placed there under a verdict: the way around every other check.
 import type { Violation } from '../types.js';
 import { guard } from '../violation.js';
-import { probeHostsOf } from './containerFacts.js';
+import { capabilityAddedBy, probeHostsOf } from './containerFacts.js';
 import type { PodLike, PodSpecLike } from './podLike.js';
 
 const TIME_ZONES = '/usr/share/zoneinfo';
@@ -64,7 +64,7 @@ const containersOf = (spec: Spec) => (['initContainers', 'containers', 'ephemera
 
 function ofContainer({ name = '', securityContext = {}, ports = [] }: Container): string[] {
   const { privileged, capabilities, windowsOptions } = securityContext;
-  const rights = (capabilities?.add ?? []).filter((one) => !OF_CONTAINER.has(one.toUpperCase().replace(/^CAP_/, '')));
+  const rights = (capabilities?.add ?? []).filter((one) => !OF_CONTAINER.has(capabilityAddedBy(one)));
   return [
     ...(privileged === true ? [`privileged container ${name}`] : []),
     ...(windowsOptions?.hostProcess === true ? [`host process ${name}`] : []),
@@ -105,7 +105,8 @@ const ofProbes = (container: Container): string[] => (probeHostsOf(container).so
 function waysIn(spec: Spec): string[] {
   const flags = ['hostPID', 'hostIPC', 'hostNetwork'].filter((flag) => spec[flag] === true).map((flag) => `spec.${flag}`);
   const hostProcess = (spec.securityContext as Container['securityContext'])?.windowsOptions?.hostProcess === true ? ['spec.securityContext.windowsOptions.hostProcess'] : [];
-  return [...flags, ...hostProcess, ...containersOf(spec).flatMap(ofContainer), ...containersOf(spec).flatMap(ofProbes), ...ofVolumes(spec)];
+  const containers = containersOf(spec);
+  return [...flags, ...hostProcess, ...containers.flatMap(ofContainer), ...containers.flatMap(ofProbes), ...ofVolumes(spec)];
 }
 
 /** Each repeats its container's name, which in a template can have any length. */

@@ -5,7 +5,7 @@ import { place } from '../../../policy/placement/place.js';
 import { preemption, type Preemption } from '../../../policy/placement/preempt.js';
 import { refusedAnywhere } from '../../../policy/placement/refusals.js';
 import type { AdmissionFacts, NodeExplanation, PolicySet } from '../../../policy/types.js';
-import { termSelecting } from '../../../policy/placement/topology.js';
+import { nearSelecting } from '../../../policy/placement/topology.js';
 import { stateKeys, type AdmissionRecord, type NodeRecord, type SchedulingDecision, type WaitingRecord, type WorkloadRecord } from '../../types.js';
 import { Refusal } from '../ledgerError.js';
 import { cordonedNodes } from '../governance/contents/emergency.js';
@@ -84,9 +84,9 @@ function preemptionFor(state: Overlay, block: BlockContext, { facts, volumes }: 
   const { set } = block.policy;
   const { priority, constraints: { nearPods = [] } = {} } = facts.pod!;
   if (protocolAt(state, block.height) < 2) return priority <= 0 ? undefined : preemption(nodes, set, facts, placedPods(state));
-  const near = nearPods.map(termSelecting);
+  const isNear = nearSelecting(nearPods);
   const leaving = new Set(state.read<WaitingRecord>(stateKeys.waiting(facts.object.uid))?.preemption?.victims);
-  return preemption(nodes, set, facts, placedPods(state), { spares: (other) => companions.has(other.uid) || (near.length > 0 && near.every((isMeant) => isMeant(other))), begunOn: nominatedNode(state, facts.object.uid), leaving, volumes });
+  return preemption(nodes, set, facts, placedPods(state), { spares: (other) => companions.has(other.uid) || isNear(other), begunOn: nominatedNode(state, facts.object.uid), leaving, volumes });
 }
 
 /** Where it would run once these pods are gone, which they are in `state` from now on. Throws Refusal. */
