@@ -1,44 +1,13 @@
 // What a core does with messages that are forged, contradictory, malformed or far away: each rule's refusals, and bounded memory.
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { MAX_PEERS, WINDOW } from './consensusState.js';
 import { contradict } from './contradict.js';
-import { digestOf, TestNetwork, type TestBlock } from './testing/testNetwork.js';
-import type { Effect, Payload, PreparePayload, RoundChangePayload, Signed } from './types.js';
+import { block, digest, fixture, type Fixture } from './testing/oneOfFour.js';
+import { digestOf, type TestBlock } from './testing/testNetwork.js';
+import type { Signed } from './types.js';
 
-const block: TestBlock = { text: 'a block' };
-const digest = digestOf(block);
 const other: TestBlock = { text: 'another' };
-
-/** Node 0 of four at height 1, in round 0; validator 1 proposes round 0, 2 round 1. */
-function fixture() {
-  const net = new TestNetwork(4);
-  net.lost = () => true;
-  net.start(1);
-  const signed = <P extends Payload>(from: number, payload: P): Signed<P> => ({ from, payload, signature: net.config(from).crypto.sign(payload) });
-  const prepare = (from: number, round = 0, of = digest) => signed<PreparePayload>(from, { type: 'prepare', height: 1, round, digest: of });
-  const bareRoundChange = (from: number, round: number, prepared: [number, string] | null = null) =>
-    signed<RoundChangePayload>(from, {
-      type: 'roundChange',
-      height: 1,
-      round,
-      preparedRound: prepared?.[0] ?? null,
-      preparedDigest: prepared?.[1] ?? null,
-    });
-  const roundChange = (from: number, round: number) => ({ ...bareRoundChange(from, round), prepares: [], block: null });
-  const proposal = (from: number, round: number, body: TestBlock, roundChanges: Signed[] = [], prepares: Signed[] = []) => ({
-    ...signed(from, { type: 'proposal', height: 1, round, digest: digestOf(body) }),
-    block: body,
-    justification: { roundChanges, prepares },
-  });
-  const hear = (...messages: unknown[]): Effect<TestBlock>[] => {
-    const before = net.nodes[0]!.effects.length;
-    for (const message of messages) net.push(0, { type: 'Message', peer: 1, message });
-    net.run();
-    return net.nodes[0]!.effects.slice(before);
-  };
-  return { net, signed, prepare, bareRoundChange, roundChange, proposal, hear };
-}
-type Fixture = ReturnType<typeof fixture>;
 
 describe('a proposal', () => {
   it.each<[string, (f: Fixture) => unknown, number | undefined]>([
@@ -408,6 +377,27 @@ describe('memory', () => {
     expect(prepares.size).toBeLessThanOrEqual(13);
     expect(roundChanges.size).toBe(1);
     expect(early.get(1)).toHaveProperty('size', 1);
+  });
+  it('forgets the votes of rounds long left, and takes none of them again', () => {
+    const f = fixture();
+    const roundsKept = () => [...f.net.nodes[0]!.state.prepares.keys()];
+    const sayAll = () => f.hear(...[0, 1, 2, 3, 4].map((round) => f.prepare(3, round)));
+    sayAll();
+    f.hear(f.roundChange(1, WINDOW.behind + 3), f.roundChange(2, WINDOW.behind + 3));
+    expect(roundsKept()).toEqual([3, 4]);
+    sayAll();
+    expect(roundsKept()).toEqual([3, 4]);
+  });
+  it('does not grow with the peers that speak of the next height, and goes on hearing those that it has', () => {
+    const f = fixture();
+    const speak = (peer: number, height: number, round: number) => f.net.push(0, { type: 'Message', peer, message: f.signed(3, { type: 'prepare', height, round, digest }) });
+    for (let peer = 0; peer <= MAX_PEERS; peer++) speak(peer, 2, 0);
+    speak(0, 2, 1);
+    speak(0, 9, 0);
+    f.net.run();
+    const { early, ahead } = f.net.nodes[0]!.state;
+    expect([early.size, ahead.size]).toEqual([MAX_PEERS, MAX_PEERS]);
+    expect([early.get(0)!.get('prepare')!.payload.round, ahead.get(0)]).toEqual([1, 8]);
   });
   it('keeps of the next height no block but the one that a message names', () => {
     const f = fixture();

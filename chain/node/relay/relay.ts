@@ -33,7 +33,7 @@ import { Moment } from '../moment.js';
 import { NodeError } from '../nodeError.js';
 import { nodeStatus } from '../nodeStatus.js';
 import { fetchSnapshot, type FetchOptions } from '../snapshot/fetchSnapshot.js';
-import { httpSource } from '../snapshot/httpSource.js';
+import { httpSources } from '../snapshot/httpSources.js';
 import { ALONE_MS, hasHistory, STUCK_MS } from '../snapshot/snapshotCatchUp.js';
 import { discardIncoming } from '../snapshot/incomingSnapshot.js';
 import { adoptInstalled, installSnapshot } from '../snapshot/installSnapshot.js';
@@ -164,7 +164,7 @@ export class Relay {
       directory: incoming,
       above,
       ...patience,
-      sources: this.#pool.endpoints.map((endpoint) => httpSource(endpoint)),
+      sources: httpSources(this.#pool.endpoints, { signal: this.#stopped.signal }),
       refused: ({ name }, reason) => this.hooks.logger.warn('a snapshot was refused', { code: 'SnapshotRefused', endpoint: name, reason }),
       stopped: this.#stopped.signal,
     });

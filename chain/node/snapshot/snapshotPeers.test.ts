@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { NARROW_LINE_MS, SnapshotPeers } from './snapshotPeers.js';
-import { ANSWER_WITHIN_MS } from './snapshotSource.js';
+import { SnapshotPeers } from './snapshotPeers.js';
+import { ANSWER_WITHIN_MS, NARROW_LINE_MS } from './snapshotSource.js';
 
 it('waits longer for parts once more peers were late than can be faulty, and never for a manifest', async () => {
   onTestFinished(() => void vi.useRealTimers());

@@ -1,15 +1,12 @@
 // Asks peers for snapshots over their links: a request and its answer are two messages, brought together here.
 import type { PeerMessages } from '../peerMessages.js';
-import { ANSWER_WITHIN_MS, type SnapshotSource } from './snapshotSource.js';
+import { ANSWER_WITHIN_MS, partWithinMs, type SnapshotSource } from './snapshotSource.js';
 
 export interface AskSnapshot {
   /** False when there is no link. */
   manifest(peer: number): boolean;
   part(peer: number, asked: PeerMessages['getPart']): boolean;
 }
-
-/** Answers of several peers share this node's line: six of the largest, at 4 Mbit/s. */
-export const NARROW_LINE_MS = 5 * ANSWER_WITHIN_MS;
 
 interface Waiting {
   peer: number;
@@ -21,7 +18,7 @@ interface Waiting {
 
 export class SnapshotPeers {
   readonly #waiting = new Map<string, Waiting>();
-  /** Whose parts have not come in time. If they are more than can be faulty, it is the line. */
+  /** Whose parts have not come in time. */
   readonly #late = new Set<number>();
 
   constructor(
@@ -70,7 +67,7 @@ export class SnapshotPeers {
         if (what === 'part') this.#late.add(peer);
         fail();
       };
-      const ms = what === 'part' && this.#late.size > this.faulty() ? NARROW_LINE_MS : ANSWER_WITHIN_MS;
+      const ms = what === 'part' ? partWithinMs(this.#late.size, this.faulty()) : ANSWER_WITHIN_MS;
       this.#waiting.set(question, { peer, send, resolve, fail, timer: setTimeout(late, ms) });
     });
   }

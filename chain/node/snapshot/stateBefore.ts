@@ -13,7 +13,7 @@ import { MemoryState } from '../../ledger/memoryState.js';
 import type { Genesis } from '../../types.js';
 import type { ReplayStart } from '../replayChain.js';
 import { fetchSnapshot } from './fetchSnapshot.js';
-import { httpSource } from './httpSource.js';
+import { httpSources } from './httpSources.js';
 import type { IncomingSnapshot } from './incomingSnapshot.js';
 import { logEdgeOf, type StateRecord } from './manifest.js';
 
@@ -41,7 +41,7 @@ export async function stateBefore(height: number, { genesis, endpoints, client }
       directory: path.join(directory, 'incoming'),
       above: 0,
       to,
-      sources: pool.endpoints.map((endpoint) => httpSource(endpoint, to)),
+      sources: httpSources(pool.endpoints, { to }),
       isOfChain: (header) => isContinued(client, header),
       refused: () => undefined,
       stopped: new AbortController().signal,
