@@ -79,6 +79,8 @@ async function stream({ store, onCommit }: ApiContext, { longReads, held }: { lo
   closed.signal.addEventListener('abort', () => wake());
   /** Whether the listener has taken it; undefined where there is no such block. What is read is not kept here while it is waited for. */
   const send = (height: number): boolean | undefined => {
+    // While it waited for its turn; the store may be closed by now.
+    if (response.socket?.destroyed) return true;
     const block = store.block(height);
     if (!block) return undefined;
     unsent += eventOf(block);

@@ -36,7 +36,7 @@ import { fetchSnapshot, type FetchOptions } from '../snapshot/fetchSnapshot.js';
 import { httpSources } from '../snapshot/httpSources.js';
 import { ALONE_MS, hasHistory, STUCK_MS } from '../snapshot/snapshotCatchUp.js';
 import { discardIncoming } from '../snapshot/incomingSnapshot.js';
-import { adoptInstalled, installSnapshot } from '../snapshot/installSnapshot.js';
+import { adoptInstalled, installSnapshot, notStored } from '../snapshot/installSnapshot.js';
 import { SnapshotFiles } from '../snapshot/snapshotFiles.js';
 import { disk, makeDirectory, replaceFile } from '../storage/durableFile.js';
 import { acquireExclusiveLock, type ExclusiveLock } from '../storage/exclusiveLock.js';
@@ -116,6 +116,7 @@ export class Relay {
       await makeDirectory(disk, files.data);
       this.#lock = await acquireExclusiveLock(files.data, this.#identity.publicKey);
       this.#isFromSnapshot = await adoptInstalled(files.blocks, files.incoming);
+      if (this.config.snapshotSyncAbove === 0) await discardIncoming(files.incoming);
       await makeDirectory(disk, files.blocks);
       this.#chain = await ChainState.open(files.blocks, genesis, changes);
       // For export and replay; only now is it known to be that of the chain here.
@@ -158,6 +159,9 @@ export class Relay {
     const { genesis, dataDir, snapshotSyncAbove } = this.config;
     if (snapshotSyncAbove === 0) return false;
     const { blocks, incoming } = homeFiles(dataDir);
+    const fail = (error: unknown): never => {
+      throw notStored(error);
+    };
     const found = await fetchSnapshot({
       genesis,
       known: this.#chain.knownSet,
@@ -167,9 +171,9 @@ export class Relay {
       sources: httpSources(this.#pool.endpoints, { signal: this.#stopped.signal }),
       refused: ({ name }, reason) => this.hooks.logger.warn('a snapshot was refused', { code: 'SnapshotRefused', endpoint: name, reason }),
       stopped: this.#stopped.signal,
-    });
+    }).catch(fail);
     if (!found) return false;
-    await installSnapshot(blocks, genesis, found, 0);
+    await installSnapshot(blocks, genesis, found, 0).catch(fail);
     this.hooks.logger.info('a snapshot was verified; going on from there', { height: found.height });
     const { bodiesFrom, height } = this.#chain.store;
     if (height >= bodiesFrom) this.hooks.logger.warn('its own blocks and receipts are dropped for the snapshot', { code: 'HistoryDropped', from: bodiesFrom, to: height });

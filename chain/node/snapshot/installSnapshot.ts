@@ -2,8 +2,10 @@
 import { existsSync } from 'node:fs';
 import { rename, rm } from 'node:fs/promises';
 import path from 'node:path';
+import { reasonOf } from '../../../api/reasonOf.js';
 import { genesisHash } from '../../ledger/genesis.js';
 import type { Genesis } from '../../types.js';
+import { NodeError } from '../nodeError.js';
 import { BlockStore } from '../storage/blockStore.js';
 import { disk, makeDirectory, syncDirectory } from '../storage/durableFile.js';
 import { discardIncoming, type IncomingSnapshot } from './incomingSnapshot.js';
@@ -24,19 +26,26 @@ export async function installSnapshot(blocks: string, genesis: Genesis, incoming
   await syncDirectory(disk, path.dirname(blocks));
 }
 
+/** What fetching or installing has thrown, with the cure if it is of this machine's disk. */
+export function notStored(cause: unknown): unknown {
+  const isOfDisk = cause instanceof NodeError ? cause.code === 'StorageFailed' : cause instanceof Error && 'syscall' in cause;
+  const cure = 'if the disk is full, enlarge it, or execute the blocks instead by --snapshot-sync-above 0 (in the chart: snapshotSyncAbove)';
+  return isOfDisk ? new NodeError('StorageFailed', `a snapshot could not be stored: ${reasonOf(cause)}; ${cure}`, { cause }) : cause;
+}
+
 /** Before the store is opened. A kill between any two steps leaves what the next start finishes. */
 export async function adoptInstalled(blocks: string, incoming: string): Promise<boolean> {
   const { making, next, old } = beside(blocks);
   await rm(making, { recursive: true, force: true });
   const isNew = existsSync(next);
   if (isNew) {
+    await discardIncoming(incoming);
     if (existsSync(blocks)) {
       await rm(old, { recursive: true, force: true });
       await rename(blocks, old);
     }
     await rename(next, blocks);
     await syncDirectory(disk, path.dirname(blocks));
-    await discardIncoming(incoming);
   }
   await rm(old, { recursive: true, force: true });
   return isNew;

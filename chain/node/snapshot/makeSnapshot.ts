@@ -63,6 +63,8 @@ export class SnapshotMaker {
       this.hooks.made(header.height, parts.length);
     } finally {
       pinned.release();
+      // One that did not fit has taken the last room, which the blocks need.
+      await this.files.dropUnfinished();
     }
   }
 

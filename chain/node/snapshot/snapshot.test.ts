@@ -9,89 +9,24 @@ import { transactionId } from '../../ledger/transaction.js';
 import { validatorsHash } from '../../../receipts/validatorSet.js';
 import { changed, FUZZ_TIMEOUT_MS, fuzzing, turns, wild, type Json } from '../../testing/fuzz.js';
 import type { SignedTransaction } from '../../types.js';
-import { setSteps } from '../api/validatorRoutes.js';
 import { ChainState } from '../chainState.js';
+import { catchingUp, HEIGHT, isIn, network, peer, sent, silent, source } from '../testing/snapshots.js';
 import { temporaryDirectory } from '../testing/temporaryDirectory.js';
-import { testCertificate, testChain, testReport } from '../testing/testChain.js';
+import { testCertificate, testReport } from '../testing/testChain.js';
 import { testSet } from '../testing/testSet.js';
 import { fetchSnapshot, type FetchOptions } from './fetchSnapshot.js';
 import { SnapshotPeers } from './snapshotPeers.js';
 import { ANSWER_WITHIN_MS, type SnapshotSource } from './snapshotSource.js';
 import { IncomingSnapshot } from './incomingSnapshot.js';
 import { adoptInstalled, installSnapshot } from './installSnapshot.js';
-import { slices, SnapshotMaker } from './makeSnapshot.js';
+import { slices } from './makeSnapshot.js';
 import { verifyManifest, verifyPart, type SnapshotManifest, type StateRecord } from './manifest.js';
-import { SnapshotCatchUp } from './snapshotCatchUp.js';
-import { SnapshotFiles } from './snapshotFiles.js';
-
-const network = testChain(4);
-const HEIGHT = 3;
-const sent = Array.from({ length: HEIGHT }, (_, i) => Array.from({ length: 100 }, (_, j) => testReport(network, `w${i}-${j}`)));
-
-async function extend(chain: ChainState, transactions: string[]): Promise<void> {
-  const executed = chain.build(transactions, chain.header.timestamp + 5, 1);
-  await chain.commit(executed, testCertificate(network, chain.height + 1, executed.digest));
-}
-
-/** Snapshot at HEIGHT, of `depth`, made by the program's own means with depth 0 and cut anew. */
-async function source(): Promise<{ chain: ChainState; manifest: SnapshotManifest; parts: StateRecord[][] }> {
-  const chain = await ChainState.open(temporaryDirectory(), network.genesis);
-  for (const transactions of sent) await extend(chain, transactions);
-  const files = new SnapshotFiles(path.join(temporaryDirectory(), 'snapshots'));
-  const maker = new SnapshotMaker(files, HEIGHT, {
-    made: () => undefined,
-    failed: (error) => {
-      throw error;
-    },
-  });
-  maker.committed(chain.height, () => ({ store: chain.store, head: chain.shownHead, steps: setSteps({ store: chain.store, sets: () => chain.sets }) }));
-  // The chain goes on meanwhile; the snapshot does not.
-  await extend(chain, [testReport(network, 'later')]);
-  await maker.settled();
-  const made = (await files.latest())!;
-  const all = JSON.parse((await files.part(HEIGHT, made.depth, 0))!) as StateRecord[];
-  const tree = SparseMerkleTree.fromEntries(all);
-  const depth = 3;
-  const parts = Array.from({ length: 2 ** depth }, (_, index) => all.filter(([key]) => isIn(key, depth, index)));
-  return { chain, parts, manifest: { ...made, depth, parts: parts.map((_, index) => tree.part(depth, index)) } };
-}
-const isIn = (key: string, depth: number, index: number): boolean => SparseMerkleTree.fromEntries([[key, '']]).part(depth, index) !== null;
 
 it('large records are read a few at a time', async () => {
   const lengths: number[] = [];
   for await (const slice of slices(Array<StateRecord>(10).fill(['key', 'x'.repeat(400_000)]))) lengths.push(slice.length);
   expect(lengths).toEqual([3, 3, 3, 1]);
 });
-
-interface Peer extends SnapshotSource {
-  asked: number[];
-}
-function peer(name: string, manifest: unknown, part: (index: number) => unknown): Peer {
-  const asked: number[] = [];
-  return {
-    name,
-    asked,
-    manifest: () => Promise.resolve(structuredClone(manifest)),
-    part: (_height, _depth, index) => {
-      asked.push(index);
-      return new Promise((resolve) => setImmediate(() => resolve(structuredClone(part(index)))));
-    },
-  };
-}
-const silent: SnapshotSource = { name: 'silent', manifest: () => Promise.reject(new Error('late')), part: () => Promise.reject(new Error('late')) };
-
-/** Under a date that the test sets. */
-function catchingUp(sources: SnapshotSource[], height: () => number, keepsHistory = false, dropQuestions = (): void => undefined): { catchUp: SnapshotCatchUp; told: string[]; home: string } {
-  const home = temporaryDirectory();
-  const told: string[] = [];
-  const catchUp = new SnapshotCatchUp(
-    { genesis: network.genesis, files: { blocks: path.join(home, 'blocks'), incoming: path.join(home, 'incoming') }, above: 2 },
-    { height, keepsHistory: () => keepsHistory, known: () => ({ since: 0, hash: validatorsHash(network.set) }), votes: () => 0, sources: () => [...sources], dropQuestions, changed: () => undefined, refused: () => undefined, installed: () => told.push('installed'), failed: (reason) => told.push(reason), fatal: (error) => told.push(String(error)) },
-  );
-  onTestFinished(() => void vi.useRealTimers());
-  vi.useFakeTimers({ toFake: ['performance'] });
-  return { catchUp, told, home };
-}
 
 function fetching(sources: SnapshotSource[], directory = path.join(temporaryDirectory(), 'incoming')) {
   const refused: string[] = [];

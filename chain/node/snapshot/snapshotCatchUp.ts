@@ -1,11 +1,12 @@
 // Decides when a validator is so far behind that it takes a snapshot instead of executing every block, and carries that out.
+import { rmSync } from 'node:fs';
 import type { Genesis } from '../../types.js';
 import { NodeError } from '../nodeError.js';
 import type { KnownSet } from '../trustedChanges.js';
 import { fetchSnapshot } from './fetchSnapshot.js';
 import type { SnapshotSource } from './snapshotSource.js';
-import { discardIncoming, type IncomingSnapshot } from './incomingSnapshot.js';
-import { installSnapshot } from './installSnapshot.js';
+import { discardIncoming, IncomingSnapshot } from './incomingSnapshot.js';
+import { installSnapshot, notStored } from './installSnapshot.js';
 
 /** Before the same peers are asked again. Blocks are fetched meanwhile. */
 const RETRY_AFTER_MS = 60_000;
@@ -52,6 +53,8 @@ export class SnapshotCatchUp {
   /** Names of those that the running attempt asks, and what ends it. */
   #attempt: { asked: Set<string>; outdated: AbortController } | undefined;
   #work: Promise<void> = Promise.resolve();
+  /** Of the snapshot of which parts are kept for the next attempt. */
+  #keptHeight = Infinity;
 
   constructor(
     private readonly options: {
@@ -62,6 +65,22 @@ export class SnapshotCatchUp {
     },
     private readonly hooks: CatchUpHooks,
   ) {}
+
+  /** Looks at what the last run has left of a snapshot. */
+  async open(): Promise<void> {
+    const { genesis, files, above } = this.options;
+    if (above === 0) await discardIncoming(files.incoming);
+    this.#keptHeight = (await IncomingSnapshot.resume(files.incoming, genesis, this.hooks.known()))?.height ?? Infinity;
+    this.committed();
+  }
+
+  /** After each block: a snapshot that the blocks have overtaken only takes room. */
+  committed(): void {
+    if (this.#running || this.hooks.height() < this.#keptHeight) return;
+    this.#keptHeight = Infinity;
+    // At once, or the next attempt might write there meanwhile.
+    rmSync(this.options.files.incoming, { recursive: true, force: true });
+  }
 
   /** No blocks are to be fetched meanwhile. */
   get running(): boolean {
@@ -110,8 +129,10 @@ export class SnapshotCatchUp {
     this.#attempt = { asked: new Set(sources.map(({ name }) => name)), outdated };
     outdated.signal.addEventListener('abort', () => this.hooks.dropQuestions());
     let why = 'no peer has a whole snapshot that is of use';
-    const unfinished = ({ missing, manifest, height: of }: IncomingSnapshot): void =>
-      void (why = `${missing.size} of ${2 ** manifest.depth} parts of the snapshot of block ${of} did not come, or not in time; the others are kept`);
+    const unfinished = ({ missing, manifest, height: of }: IncomingSnapshot): void => {
+      this.#keptHeight = of;
+      why = `${missing.size} of ${2 ** manifest.depth} parts of the snapshot of block ${of} did not come, or not in time; the others are kept`;
+    };
     const incoming = await fetchSnapshot({ genesis, known: known(), directory: files.incoming, above: height() + Math.floor(above / 2), sources, refused, unfinished, stopped: outdated.signal });
     this.hooks.dropQuestions();
     return incoming ?? (outdated.signal.aborted && !this.#stopped.signal.aborted ? this.#fetch() : why);
@@ -128,10 +149,11 @@ export class SnapshotCatchUp {
         await discardIncoming(files.incoming);
         return this.#giveUp(`the blocks came sooner than the snapshot of block ${incoming.height}`);
       }
+      this.#keptHeight = incoming.height;
       await installSnapshot(files.blocks, genesis, incoming, votes());
       this.hooks.installed(incoming.height);
     } catch (error) {
-      if (!(error instanceof NodeError) || error.code !== 'BadSnapshot') throw error;
+      if (!(error instanceof NodeError) || error.code !== 'BadSnapshot') throw notStored(error);
       this.#giveUp(error.message);
     }
   }

@@ -40,9 +40,11 @@ export class SnapshotFiles {
     return manifest.parts[index] === null ? '[]' : readPart(path.join(this.directory, String(height), String(index)), from);
   }
 
-  /** An empty unfinished one; what was left of others is removed. */
-  async begin(height: number): Promise<void> {
+  async dropUnfinished(): Promise<void> {
     for (const name of await readdir(this.directory).catch(() => [])) if (name.endsWith(UNFINISHED)) await rm(path.join(this.directory, name), { recursive: true, force: true });
+  }
+  /** An empty unfinished one. */
+  async begin(height: number): Promise<void> {
     await mkdir(this.#unfinished(height), { recursive: true, mode: 0o700 });
   }
   append(height: number, index: number, lines: string): Promise<void> {
@@ -58,7 +60,9 @@ export class SnapshotFiles {
     await syncDirectory(disk, this.directory);
     const heights = await this.heights();
     const kept = new Set(snapshotsToKeep(heights, manifest.parts.length, firstBlock));
-    for (const old of heights) if (!kept.has(old)) await rm(path.join(this.directory, String(old)), { recursive: true, force: true });
+    // By another name first: one that is half removed is not to be offered.
+    for (const old of heights) if (!kept.has(old)) await rename(path.join(this.directory, String(old)), this.#unfinished(old));
+    await this.dropUnfinished();
   }
   #unfinished(height: number): string {
     return path.join(this.directory, `${height}${UNFINISHED}`);

@@ -74,6 +74,8 @@ export class SnapshotService {
   }
 
   async open(): Promise<void> {
+    await this.files.dropUnfinished();
+    await this.#catchUp.open();
     this.#newest = (await this.files.heights()).at(-1) ?? 0;
   }
 
@@ -95,6 +97,7 @@ export class SnapshotService {
   /** After each block, while the store shows it; `isPast`: it is one of those that are being caught up with. */
   committed(isPast: boolean): void {
     const { chain } = this;
+    this.#catchUp.committed();
     if (!isPast) this.#maker?.committed(chain.height, () => ({ store: chain.store, head: chain.shownHead, steps: setSteps({ store: chain.store, sets: () => chain.sets }) }));
     if (this.#retain === undefined || this.#pruning) return;
     const last = Math.min(chain.height - this.#retain, this.#newest);

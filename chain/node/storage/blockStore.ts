@@ -17,7 +17,7 @@ import { NodeError } from '../nodeError.js';
 import type { SnapshotManifest, StateRecord } from '../snapshot/manifest.js';
 import { LogTables } from './logTables.js';
 import { keyOfText, textOfKey } from './storeKeys.js';
-import { corruptStore, markOpened, markOpening, mustHaveAccess, refuseDamagedStore } from './storeProbe.js';
+import { corruptStore, markOpened, markOpening, mustHaveAccess, mustHaveRoom, refuseDamagedStore } from './storeProbe.js';
 
 const STORE_VERSION = 1;
 const WAIT_FOR_REASON_MS = 1_000;
@@ -142,6 +142,7 @@ export class BlockStore {
 
   static #openFiles(directory: string, readOnly: boolean): BlockStore {
     mustHaveAccess(directory, readOnly);
+    mustHaveRoom(directory);
     refuseDamagedStore(directory);
     if (!readOnly) markOpening(directory);
     try {

@@ -1,6 +1,6 @@
 // Tells whether an LMDB file can be opened at all: LMDB maps it unchecked, so damage would end this process by a signal instead of an error.
 import { spawnSync } from 'node:child_process';
-import { accessSync, closeSync, constants, existsSync, openSync, readSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { accessSync, closeSync, constants, existsSync, openSync, readSync, rmSync, statfsSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { NodeError } from '../nodeError.js';
 
@@ -12,6 +12,8 @@ const META_BYTES = 136;
 const MAGIC = 0xbeefc0de;
 const NO_PAGE = 2n ** 64n - 1n;
 const PROBE_TIMEOUT_MS = 120_000;
+/** More than the files of an empty store take. */
+const NEW_STORE_BYTES = 256 * 1024;
 
 /** Reads everything in a process of its own, which may die of it. */
 const PROBE = `
@@ -84,6 +86,14 @@ export function mustHaveAccess(directory: string, readOnly: boolean, access = ac
       throw new NodeError('BadConfig', `${file} cannot be opened (${code}); ${cure}`, { cause });
     }
   }
+}
+
+/** Throws NodeError 'StorageFailed' where there is no store yet and no room for one: LMDB would die of that, and leave a damaged one. */
+export function mustHaveRoom(directory: string, statfs: (folder: string) => { bavail: number; blocks: number; bsize: number } = statfsSync): void {
+  if (existsSync(path.join(directory, DATA_FILE))) return;
+  const { bavail, blocks, bsize } = statfs(directory);
+  // Some file systems tell no size.
+  if (blocks > 0 && bavail * bsize < NEW_STORE_BYTES) throw new NodeError('StorageFailed', `no block store can be made in ${directory}: its disk is full; make room, or enlarge it`);
 }
 
 /** Throws NodeError 'CorruptStore' when the file cannot be read; a thorough look is taken only if something is suspicious. */
