@@ -50,6 +50,21 @@ it('a penalty, which the new key can appeal', () => {
   expect(chain.record(key)).toMatchObject({ account: of('fresh'), state: 'Appealed' });
 });
 
+it('a penalty that the court reverses after the time to appeal it is over', () => {
+  chain.registerArbitrators();
+  const { stake } = chain.account('node-operator');
+  chain.run('node-operator', 'node.beat', { nodes: ['eu-1'] });
+  for (let hour = 0; hour < 26; hour++) chain.pass(DAY / 24);
+  const { id, amount } = [...chain.state.list('slash/')].map(([, text]) => JSON.parse(text) as SlashRecord).find(({ subject }) => subject === 'node/eu-1')!;
+  chain.pass(13 * DAY);
+  const caseId = chain.run('node-operator', 'case.open', { ...claim, respondent: '', remedy: 'ReverseSlash', subject: `slash/${id}`, amount: 0 }).transactionId;
+  chain.judge(caseId, chain.draw(caseId).map(() => 0));
+  replace('node-operator');
+  expect(chain.account('fresh').stake).toBe(stake - amount);
+  chain.pass(14 * DAY);
+  expect(chain.account('fresh').stake).toBe(stake);
+});
+
 it('a lawsuit: what it has pays the award, and it can appeal', () => {
   chain.registerArbitrators();
   const caseId = chain.run('bank', 'case.open', claim).transactionId;
@@ -60,6 +75,15 @@ it('a lawsuit: what it has pays the award, and it can appeal', () => {
   expect(chain.case(caseId)).toMatchObject({ respondent: of('fresh'), held: 800 * BPI });
   expect(chain.account('fresh').balance).toBeLessThanOrEqual(balance - 800 * BPI);
   expect(chain.run('fresh', 'case.appeal', { caseId, grounds: 'on' }).code).toBe('Appealed');
+});
+
+it('the deposit of a case that it wins', () => {
+  chain.registerArbitrators();
+  const caseId = chain.run('bank', 'case.open', claim).transactionId;
+  replace('bank');
+  const { balance } = chain.account('fresh');
+  chain.judge(caseId, chain.draw(caseId).map(() => BPI));
+  expect(chain.account('fresh').balance - balance).toBe(10 * BPI);
 });
 
 it('the conflicts that arbitrators have declared with it', () => {
@@ -95,4 +119,25 @@ it('the bond of an arbitrator who sits, when the case is decided without whoever
   chain.pass(3 * DAY);
   for (const name of others) chain.run(name, 'case.reveal', { caseId, ballot });
   expect([chain.record(`arbitrator/${of(lost)}`), chain.account('fresh').balance - balance]).toEqual([undefined, 90 * BPI]);
+});
+
+it('the bond of an arbitrator who sits on two cases, only when both are decided', () => {
+  const [lost, ...others] = ARBITRATORS.slice(0, 3) as [string, ...string[]];
+  chain.registerArbitrators([lost, ...others]);
+  const cases = [1, 2].map(() => chain.run('bank', 'case.open', claim).transactionId);
+  chain.draw(cases[1]!);
+  replace(lost);
+  const ballot = { upheld: false, award: 0, salt: '0'.repeat(64) };
+  for (const caseId of cases) for (const name of others) chain.run(name, 'case.commit', { caseId, commitment: ballotCommitment(caseId, 1, of(name), ballot) });
+  chain.pass(3 * DAY);
+  const bonds = cases.map((caseId) => {
+    for (const name of others) chain.run(name, 'case.reveal', { caseId, ballot });
+    return chain.record<{ bond: number }>(`arbitrator/${of(lost)}`)?.bond;
+  });
+  expect(bonds).toEqual([90 * BPI, undefined]);
+});
+
+it('but not the role of the last operator, unless the new key is given it', () => {
+  chain.vote(chain.propose({ kind: 'AccountRoles', account: of('poor'), roles: [] }).transactionId, [0, 1, 2]);
+  expect(replace('operator')).toMatchObject({ code: 'Failed', reason: expect.stringContaining('no other account would have the role operator') as string });
 });

@@ -211,6 +211,12 @@ describe('what the ledger decides alone (9.2)', () => {
       expect([ask('bank'), ask('bank')]).toEqual(['Upheld', 'Opened']);
     });
 
+    it('awards the penalty that is agreed, whatever is claimed', () => {
+      chain.run('operator', 'tenant.assign', { namespace: 'payments', account: keyOf('bank').publicKey });
+      chain.run('bank', 'tenant.agree', { namespace: 'payments', pays: true });
+      expect(chain.case(open({ ...slow, evidence: [...slow.evidence] })).decisions).toMatchObject([{ tier: 0, award: BPI }]);
+    });
+
     it('gives nothing for a placement that only waited for a node', () => {
       chain.run('operator', 'tenant.assign', { namespace: 'payments', account: keyOf('bank').publicKey });
       chain.run('bank', 'tenant.agree', { namespace: 'payments', pays: true });

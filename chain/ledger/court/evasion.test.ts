@@ -2,6 +2,7 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { canonicalJson } from '../../../crypto/canonicalJson.js';
 import type { CourtPayloads } from '../../courtTypes.js';
+import { governanceKeys } from '../../governanceTypes.js';
 import { stateKeys, type NodeRecord } from '../../types.js';
 import { isRemoved, removedSubjects } from '../governance/removals.js';
 import { Overlay } from '../state.js';
@@ -48,6 +49,14 @@ describe('a claimant that is awarded less than it claims', () => {
     expect(appeal(caseId, 'bank')).toBe(code);
   });
 
+  it('pays for its appeal itself, not with what is held of the respondent', () => {
+    const caseId = open({}).transactionId;
+    hear(caseId, 50 * BPI);
+    const { balance } = chain.account('bank');
+    appeal(caseId, 'bank');
+    expect([chain.case(caseId).held, Math.round((balance - chain.account('bank').balance) / BPI)]).toEqual([50 * BPI, 40]);
+  });
+
   it.each([[60, true], [50, false], [null, false]])('has its deposit back if the next tier makes %s BPI of 50: %s', (award, isBack) => {
     const caseId = open({}).transactionId;
     hear(caseId, 50 * BPI);
@@ -81,6 +90,18 @@ describe('a node that is renamed while it is sued', () => {
   });
 });
 
+describe('the owner of a removed node', () => {
+  it.each<[string, string, 'node-operator' | 'party']>([
+    ['lets somebody else operate nodes', 'owner-b', 'node-operator'],
+    ['gives it another role', 'owner-a', 'party'],
+  ])('does not return by a vote that %s', (_what, name, role) => {
+    chain.run('owner-a', 'node.commit', nodeCommit('bad'));
+    hear(open({ category: 'Security', remedy: 'RemoveNode', subject: 'node/bad', amount: 0 }).transactionId, 0);
+    expect(chain.vote(chain.propose({ kind: 'AccountRoles', account: of(name), roles: [role] }).transactionId, [0, 1, 2]).at(-1)!.code).toBe('Executed');
+    expect(chain.record(governanceKeys.removal('node/bad'))).toMatchObject({ owner: of('owner-a') });
+  });
+});
+
 it('the end of the cluster releases no stake that an open case can award', () => {
   const caseId = open({ respondent: of('node-operator'), amount: 2_000 * BPI }).transactionId;
   chain.vote(chain.propose({ kind: 'Termination', cause: 'legalProhibition' }).transactionId, [0, 1, 2, 3]);
@@ -93,6 +114,12 @@ it('the end of the cluster releases no stake that an open case can award', () =>
   chain.pass(DAY);
   expect(chain.account('bank').balance - balance).toBe(2_000 * BPI);
   expect(chain.account('node-operator').balance).toBeGreaterThan(2_999 * BPI);
+});
+
+it('the notice of the end of the cluster releases no stake that stands behind nodes', () => {
+  chain.vote(chain.propose({ kind: 'Termination', cause: 'voluntary' }).transactionId, [0, 1, 2]);
+  expect(chain.record('termination/state')).toMatchObject({ state: 'Notice' });
+  expect(chain.run('node-operator', 'stake.unbond', { amount: chain.account('node-operator').stake }).code).toBe('InsufficientStake');
 });
 
 it('stake that comes back after the end of the cluster can be withdrawn', () => {

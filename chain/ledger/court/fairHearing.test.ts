@@ -171,6 +171,20 @@ describe('whoever loses', () => {
     }
   });
 
+  it('has back as stake what each of two tiers took of it', () => {
+    register();
+    chain.run('node-operator', 'mesh.open', { amount: chain.account('node-operator').balance - BPI });
+    const { stake } = chain.account('node-operator');
+    const caseId = open({ respondent: of('node-operator') }).transactionId;
+    for (const award of [300 * BPI, 500 * BPI]) {
+      hear(caseId, award);
+      expect(appeal('node-operator', caseId)).toBe('Appealed');
+    }
+    hear(caseId, null);
+    // But the deposit of the appeal that it lost: 40 BPI, of which its balance had one.
+    expect(Math.round((stake - chain.account('node-operator').stake) / BPI)).toBe(39);
+  });
+
   it('cannot take its stake out before an appeal against it is decided', () => {
     register();
     const { balance, stake } = chain.account('owner-a');
@@ -198,6 +212,31 @@ describe('whoever loses', () => {
     }
     expect(chain.case(caseId).state).toBe('Closed');
     expect([...chain.state.list('unbonding/')]).toEqual([]);
+  });
+});
+
+describe('a case that is dismissed for good', () => {
+  function dismiss(changes: Partial<CourtPayloads['case.open']>): void {
+    register();
+    const caseId = open({ amount: 0, ...changes }).transactionId;
+    hear(caseId, null);
+    for (const ms of [14 * DAY, 1_000]) chain.pass(ms);
+    expect(chain.case(caseId).state).toBe('Closed');
+  }
+
+  it('leaves the agreement in force', () => {
+    chain.run('operator', 'agreement.deploy', agreementDeploy('payments', { spec: agreementSpec() }));
+    const hash = agreementHash(agreementSpec());
+    dismiss({ remedy: 'TerminateAgreement', subject: `agreement/${hash}` });
+    expect(chain.record(stateKeys.agreement(hash))).toMatchObject({ state: 'InForce' });
+  });
+
+  it('leaves the vote as it was', () => {
+    const proposal = chain.propose({ kind: 'EconomicParameter', changes: { receiptFee: 3 }, height: 1 }).transactionId;
+    chain.vote(proposal, [0, 1, 2]);
+    dismiss({ category: 'Governance', respondent: '', remedy: 'AnnulProposal', subject: `proposal/${proposal}` });
+    chain.pass(3 * DAY);
+    expect(chain.proposal(proposal).state).toBe('Executed');
   });
 });
 

@@ -79,6 +79,13 @@ describe('a claim against the network (9.1 economic disputes, 10.2)', () => {
     expect(before - account(VALIDATOR_KEYS[1]!.publicKey).balance).toBeLessThan(BPI);
   });
 
+  it('is not lessened in the next tier by what is held of the fund already', () => {
+    const caseId = decided({}, 400 * BPI);
+    chain.asValidator(0, 'case.appeal', { caseId, grounds: 'on' });
+    chain.judge(caseId, chain.draw(caseId).map(() => 400 * BPI));
+    expect(chain.case(caseId)).toMatchObject({ held: 400 * BPI, decisions: [{ award: 400 * BPI }, { award: 400 * BPI }] });
+  });
+
   it('a slash that the court reverses is appealed for the network too, but not by the one that was slashed', () => {
     chain.run('visitor', 'evidence.report', doubleVote(3, 'prepare'));
     const [{ id }] = [...chain.state.list('slash/')].map(([, text]) => JSON.parse(text) as SlashRecord) as [SlashRecord];
@@ -128,6 +135,28 @@ describe('a vote that is disputed (9.1 governance disputes)', () => {
     expect(receiptFee()).toBe(3);
   });
 
+  it('keeps its timelock when a stay of it ends before that', () => {
+    const id = voted();
+    const { transactionId: caseId } = dispute(id);
+    chain.judge(caseId, chain.draw(caseId).map(() => 0));
+    chain.pass(2 * DAY);
+    chain.asValidator(0, 'case.appeal', { caseId, grounds: 'each of us voted' });
+    chain.judge(caseId, chain.draw(caseId).map(() => null));
+    chain.pass(1_000);
+    expect([chain.proposal(id).state, chain.proposal(id).stayedBy, receiptFee()]).toEqual(['Passed', undefined, 1]);
+  });
+
+  it('takes nothing out of escrow when it is annulled after its deposit went back', () => {
+    const id = voted();
+    const { transactionId: caseId } = dispute(id);
+    chain.judge(caseId, chain.draw(caseId).map(() => 0));
+    chain.pass(4 * DAY);
+    const escrow = () => chain.record<SupplyRecord>(stateKeys.supply)!.escrow;
+    const before = escrow();
+    chain.pass(10 * DAY);
+    expect([chain.proposal(id).state, escrow()]).toEqual(['Annulled', before]);
+  });
+
   it.each([['in force', 1], ['yet to come', 10_000]])('a change of parameters %s goes back to what it was', (_when, height) => {
     const id = voted(fee(3, height));
     chain.pass(7 * DAY);
@@ -139,6 +168,18 @@ describe('a vote that is disputed (9.1 governance disputes)', () => {
     chain.pass(14 * DAY);
     expect(chain.proposal(id).state).toBe('Annulled');
     expect([receiptFee(), chain.record(`parameters-due/${id}`)]).toEqual([1, undefined]);
+  });
+
+  it('leaves a parameter as a later vote has set it', () => {
+    const [id] = [3, 5].map((value) => {
+      const proposal = voted(fee(value));
+      for (const days of [7, 3]) chain.pass(days * DAY);
+      return proposal;
+    }) as [string, string];
+    const caseId = dispute(id).transactionId;
+    chain.judge(caseId, chain.draw(caseId).map(() => 0));
+    chain.pass(14 * DAY);
+    expect([chain.proposal(id).state, receiptFee()]).toEqual(['Annulled', 5]);
   });
 
   it('hears nobody on the panel who has a vote or a node', () => {
