@@ -138,6 +138,23 @@ describe('service calls (4.2 service_mesh_fee: 0.0001 BPI per call)', () => {
     expect(settle(5)).toMatchObject({ code: 'InsufficientFunds' });
   });
 
+  it('are never paid from what others have set aside, neither before their refund nor after it', () => {
+    chain.run('processor', 'mesh.open', { amount: 5_000 });
+    expect(settle(11)).toMatchObject({ code: 'InsufficientFunds' });
+    chain.run('bank', 'mesh.close', {});
+    chain.pass(DAY);
+    expect([settle(1).code, mesh().escrow]).toEqual(['InsufficientFunds', 5_000]);
+  });
+
+  it('can be settled for a whole day after they were closed for the second time', () => {
+    chain.run('bank', 'mesh.close', {});
+    chain.pass(DAY / 2);
+    chain.run('bank', 'mesh.open', { amount: 1_000 });
+    chain.run('bank', 'mesh.close', {});
+    chain.pass(DAY / 2);
+    expect(settle(20)).toMatchObject({ code: 'Settled' });
+  });
+
   it('of who set nothing aside are refused', () => expect(chain.run('operator', 'mesh.settle', { caller: key('processor'), calls: 1 })).toMatchObject({ code: 'NoEscrow' }));
 });
 

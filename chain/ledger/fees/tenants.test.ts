@@ -47,6 +47,13 @@ it('end with another tenant, or none', () => {
   expect(agree(true, 'visitor')).toMatchObject({ code: 'NotOwner' });
 });
 
+it('are not put on the next tenant because the last one agreed', () => {
+  assign(keyOf('visitor').publicKey);
+  agree(true, 'visitor');
+  assign();
+  expect(placed('one').bank).toBe(0);
+});
+
 it('that the tenant cannot pay stop its pods, not those of others', () => {
   assign();
   agree();

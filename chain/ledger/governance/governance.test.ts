@@ -39,6 +39,8 @@ describe('thresholds (5.2)', () => {
     ['5.2', 'node_addition: Simple majority + stake verification', 'NodeAddition', [2, 3, 4, 4, 6], 0],
     ['5.2', 'node_removal: 2/3+ consensus + evidence of violations', 'NodeRemoval', [3, 3, 5, 5, 7], 0],
     ['5.2', 'emergency_actions: 3/4+ consensus for immediate execution', 'Emergency', [3, 3, 5, 6, 8], 0],
+    ['5.2', 'roles and lost keys: as emergency actions', 'AccountRoles', [3, 3, 5, 6, 8], 0],
+    ['5.2', 'keeping or ending an emergency action: 2/3+', 'EmergencyConfirmation', [3, 3, 5, 5, 7], 0],
     ['5.3', 'Security Patches: Emergency deployment with 3/4+ consensus', 'SecurityPatch', [3, 3, 5, 6, 8], 0],
     ['5.3', 'Feature Additions: Standard governance process', 'PolicyChange', [3, 3, 5, 5, 7], 3 * DAY],
     ['11.1', 'voluntary_termination: 2/3+ node consensus', 'Termination', [3, 3, 5, 5, 7], 0],

@@ -42,6 +42,12 @@ describe('participation.report', () => {
     expect([report(header), report(header)]).toEqual(['Credited', 'Unchanged']);
   });
 
+  it('counts a height once and credits each signer once, whichever quorums of it take turns', () => {
+    const { header } = chain;
+    const codes = [[0, 1, 2], [1, 2, 3], [0, 1, 2]].map((signers) => report(header, testCertificate(validators, header, signers)));
+    expect([codes, chain.record<HourRecord>('rewards/hour')!.certified]).toEqual([['Credited', 'Credited', 'Unchanged'], 1]);
+  });
+
   it('credits no height that is not decided yet', () => {
     expect(report({ ...chain.header, height: chain.header.height + 1 })).toBe('StaleEvidence');
   });

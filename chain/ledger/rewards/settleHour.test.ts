@@ -45,6 +45,13 @@ describe('an hour', () => {
     expect(world.isConserved()).toBe(true);
   });
 
+  it('pays nothing for nodes that share a stake which carries only one', () => {
+    world.commitNode('second', 'owner-a');
+    move(world.state, { stake: owner('a') }, { balance: owner('a') }, 1_000 * BPI - world.block.parameters.minimumStake);
+    for (let i = 0; i < 2; i++) hourOf({ 'node/a': owner('a'), 'node/second': owner('a'), 'node/b': owner('b') });
+    expect(['a', 'second', 'b'].map((name) => meter(name).earned > 0)).toEqual([false, false, true]);
+  });
+
   it('keeps no listing of the meters, which would be copied for each that it writes', () => {
     const kept = vi.spyOn(Overlay.prototype, 'records');
     hour(['a']);
@@ -150,6 +157,14 @@ describe('absence', () => {
     for (let i = 0; i < 2; i++) hour(['b']);
     expect(slashes()).toMatchObject([{ subject: 'node/a', offence: 'serviceUnavailability', percent: 15, amount: 150 * BPI }]);
     expect(world.isConserved()).toBe(true);
+  });
+
+  it('is counted anew after an hour of service', () => {
+    for (let turn = 0; turn < 2; turn++) {
+      for (let i = 0; i < 2; i++) hour(['a', 'b']);
+      for (let i = 0; i < 14; i++) hour(['b']);
+    }
+    expect(slashes()).toEqual([]);
   });
 
   it('is not that of nodes which follow one another under a name', () => {

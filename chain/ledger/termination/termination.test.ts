@@ -117,3 +117,10 @@ describe('asset distribution (11.2)', () => {
     expect(world.isConserved()).toBe(true);
   });
 });
+
+it('a second vote for the end does not put off the first one’s notice', () => {
+  const { at } = terminate(world.state, world.block, { cause: 'voluntary', reason: 'the first' });
+  world.advance(DAY);
+  terminate(world.state, world.block, { cause: 'voluntary', reason: 'the second' });
+  expect(terminationOf(world.state)).toMatchObject({ at, reason: 'the first' });
+});

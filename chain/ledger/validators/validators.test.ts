@@ -258,3 +258,16 @@ it.each([[1, 'Failed', 5], [2, 'Executed', 6]])('of two votes for validators tha
   expect(chain.proposal(ids[1]!).state).toBe(state);
   expect(latestSet(chain.state).set.validators).toHaveLength(size);
 });
+
+it('a change needs the quorum of its set where that is more than two thirds', () => {
+  const chain = new TestChain(testGenesis({ validatorSet: { validators: pool.set.validators.slice(0, 7), quorumPercent: 80 } }));
+  const signedByFirst = (length: number) => run(chain, signedBy(chain.genesis.chainId, unsigned(chain, { remove: [keyAt(0)] }), Array.from({ length }, (_, i) => keyAt(i)))).code;
+  expect([5, 6].map(signedByFirst)).toEqual(['TooFewSignatures', 'SetChanged']);
+});
+
+it('stake that somebody else bonds gives an account no role, since version 2', () => {
+  const chain = new TestChain(testGenesis({ protocol: 2 }));
+  const account = keyOf('bank').publicKey;
+  expect(chain.run('node-operator', 'stake.bond', { account, name: 'bank', amount: 1 }).code).toBe('Bonded');
+  expect(chain.record<AccountRecord>(stateKeys.account(account))!.roles).toEqual(['party']);
+});
