@@ -46,6 +46,7 @@ describe('decide', () => {
     ['keeps it while it serves', step(apart(moved), 'migrate', [pod('new', { node: null, ready: false })]), { do: 'nothing' }],
     ['keeps one without anti-affinity', step(cutMeanwhile, 'migrate', [pod('new', { node: null, ready: false })]), { do: 'nothing' }],
     ['lets one that was cut off meanwhile serve again when it may', step(cutMeanwhile, 'none'), { do: 'restore' }],
+    ['does not cut off one that may run again, however long its move takes', step(movedFor(MOVED_WITHIN_MS), 'none'), { do: 'nothing' }],
     ['lets them wait for their turn cut off', step(pod('a', { labels: { [RUNTIME_LABELS.cut]: 'true' } }), 'migrate', [cutMeanwhile]), { do: 'nothing', againMs: 30_000 }],
     ['cuts off what no ReplicaSet makes again', step(pod('a', { owned: [] }), 'migrate'), { do: 'cut' }],
     ['cuts off a pod whose annotations are full, so that it could not be moved', step(pod('a', { more: { annotations: { fill: 'ü'.repeat(131_060) } } }), 'migrate'), { do: 'cut' }],

@@ -4,7 +4,7 @@ import type { TrafficRuleSpec } from '../../api/index.js';
 import { LABELS, RUNTIME_LABELS } from '../../api/labels.js';
 import { enforcedByNetwork, ENFORCES_ANNOTATION } from '../../api/networkEnforces.js';
 import type { AdmissionFacts, PolicySet } from '../../policy/types.js';
-import { aPolicySet, aTrafficRule, euOnly, NOON, someFacts } from '../../policy/testing/builders.js';
+import { anException, aPolicySet, aTrafficRule, euOnly, NOON, someFacts } from '../../policy/testing/builders.js';
 import type { ClusterDns } from './clusterDns.js';
 import { answerTo, labelsAskedFor, nextEnd, nextWindow, wantedPolicies, type Group, type NetworkPolicy } from './networkPolicies.js';
 
@@ -103,6 +103,17 @@ describe('wantedPolicies', () => {
     expect(wanted(permitted('Global'), 'Restricted')).toEqual([]);
   });
 
+  it('leaves pods that one selector cannot tell apart only the ports that all of them may use', () => {
+    const answers = ['443,5432', '443,8443'].flatMap((ports) => group(yellow({ type: 'encrypt', parameters: { ports } }), 'Internal').answers);
+    expect(openTo(wantedPolicies('payments', [{ classification: 'Internal', sourceRegion: 'EU', answers }], false)[0]!)['US']).toEqual([443]);
+  });
+
+  it('goes by the time of day that it is, not by that of the pod’s admission', () => {
+    const set = aPolicySet({ rules: [aTrafficRule('nights', { light: 'Red', conditions: { timeWindow: { from: '18:00', to: '08:00' } } })] });
+    const isOpenAfter = (hours: number) => answerTo(facts('Internal'), set, { time: TIME + hours * 3_600_000, elsewhere: new Set() }).flows.some(({ open }) => open);
+    expect([isOpenAfter(1), isOpenAfter(7)]).toEqual([true, false]);
+  });
+
   it('says by whose word a flow is open', () => {
     const [policy] = wanted(yellow({ type: 'rate-limit' }), 'Internal', ['rate-limit']);
     expect(policy!.metadata.annotations!['runtime.enc.metanode.io/lights']).toContain('the EncCluster says that its network enforces rate-limit');
@@ -140,6 +151,7 @@ describe('labelsAskedFor', () => {
   it.each<[string, PolicySet, string[] | undefined]>([
     ['the one that says whether flows are encrypted', policySet(), ['enc.metanode.io/encryption-in-transit']],
     ['those that a rule selects by, too', rule({ source: { podSelector: { matchLabels: { app: 'a' }, matchExpressions: [{ key: 'tier', operator: 'Exists' }] } } }), ['enc.metanode.io/encryption-in-transit', 'app', 'tier']],
+    ['any where an exception may select by them', aPolicySet({ exceptions: [anException('e')] }), undefined],
     ['any where an expression may read them', rule({ conditions: { expression: 'true' } }), undefined],
   ])('%s', (_name, set, keys) => expect(labelsAskedFor(set) && [...labelsAskedFor(set)!]).toEqual(keys));
 });

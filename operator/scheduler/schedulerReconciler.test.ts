@@ -179,6 +179,20 @@ describe('what another operator began', () => {
     expect(api.patch).toHaveBeenCalledWith('/api/v1/namespaces/free/pods/low/status', expect.anything(), { metadata: { uid: 'low' }, status: { conditions: [expect.objectContaining({ type: 'DisruptionTarget', status: 'True' })] } });
   });
 
+  it('a victim stays when the ledger refuses that it gives way', async () => {
+    const waits = { outcome: 'failed', code: 'Waiting', details: { preemption: { victims: ['low'] } } };
+    const { reconciler, api } = stand({ pods: [podOf('high'), podOf('low', { node: 'eu-1', phase: 'Running' })], answers: { 'placement.request': waits, 'placement.preempt': { outcome: 'refused', code: 'NotPermitted' } } });
+    await expect(reconciler.reconcile('high')).rejects.toMatchObject({ code: 'NotPermitted' });
+    expect(api.delete).not.toHaveBeenCalled();
+  });
+
+  it('a pod on a lost node stays until the ledger has taken its end', async () => {
+    const answers = { 'placement.transition': { outcome: 'refused', code: 'NotPermitted' } };
+    const { reconciler, api } = stand({ pods: [podOf('p', { node: 'eu-1', phase: 'Running' })], answers, decision: { targetNode: 'eu-1', state: 'Running' }, lost: 'eu-1' });
+    await expect(reconciler.reconcile('p')).rejects.toMatchObject({ code: 'NotPermitted' });
+    expect(api.delete).not.toHaveBeenCalled();
+  });
+
   it('victims that are too many for the receipt are read from the ledger', async () => {
     const waits = { outcome: 'failed', code: 'Waiting', details: { leftOut: 'too long' } };
     const answers = { 'placement.request': waits, 'placement.preempt': { code: 'Preempted' } };
@@ -260,7 +274,7 @@ describe('a pod that was placed and cannot get to its node', () => {
       isEnforced: () => true,
       lost: (node: string) => (lost.has(node) ? 'it was not heard' : undefined),
     };
-    return { reconciler: new SchedulerReconciler(sources as unknown as SchedulerSources), api, lost, send, boundTo: () => create.mock.calls.map(([, { target }]) => target.name) };
+    return { reconciler: new SchedulerReconciler(sources as unknown as SchedulerSources), api, sources, lost, send, boundTo: () => create.mock.calls.map(([, { target }]) => target.name) };
   }
 
   it('which is lost by now: is placed again and bound there, not deleted', async () => {
@@ -281,6 +295,25 @@ describe('a pod that was placed and cannot get to its node', () => {
     await expect(reconciler.reconcile('u')).rejects.toThrow('full');
     await reconciler.reconcile('u');
     expect(boundTo()).toEqual(['eu-2']);
+  });
+
+  it('for its flows are not limited yet: is bound only when they are', async () => {
+    const { reconciler, sources, boundTo } = stand({});
+    vi.spyOn(sources, 'isNetworkReady').mockResolvedValueOnce(false);
+    await reconciler.reconcile('u');
+    expect(boundTo()).toEqual([]);
+    await reconciler.reconcile('u');
+    expect(boundTo()).toEqual(['eu-1']);
+  });
+
+  it('and whose name another pod has by now: is not placed again', async () => {
+    const { reconciler, api, lost, send } = stand({});
+    api.create.mockRejectedValueOnce(new Error('the API server is away'));
+    await expect(reconciler.reconcile('u')).rejects.toThrow('away');
+    lost.add('eu-1');
+    vi.spyOn(api, 'get').mockResolvedValueOnce({ metadata: { name: 'p', namespace: 'free', uid: 'another' }, spec: {} } as Pod);
+    expect(await reconciler.reconcile('u')).toEqual({ quiet: 'it is bound or gone' });
+    expect(send).toHaveBeenCalledTimes(1);
   });
 
   it('and was bound here: is not bound again while the copy of the cluster is behind', async () => {
@@ -315,17 +348,20 @@ describe('a pod that was placed and cannot get to its node', () => {
   });
 });
 
-it('a pod that was placed and then has to wait for a volume gives its room up, once', async () => {
+it.each([
+  ['gives its room up, once', {}, [1, 0]],
+  ['keeps its room when it is bound already, though the copy of the cluster does not say so yet', { nodeName: 'eu-1' }, [0, 1]],
+])('a pod that was placed and then has to wait for a volume %s', async (_name, live, expected) => {
   const ledger = new ReadyChain({}, testGenesis({ protocol: 2 }));
   ledger.admit('p');
   ledger.place('p');
   const pod = { metadata: { name: 'p', namespace: 'payments', uid: uidOf('p') }, spec: { containers: [], volumes: [{ name: 'd', persistentVolumeClaim: { claimName: 'd' } }] } } as unknown as Pod;
-  const api = { get: (path: string) => (path.includes('/pods/') ? Promise.resolve(pod) : Promise.reject(new KubeError('NotFound', 404, 'there is none'))) };
+  const api = { get: (path: string) => (path.includes('/pods/') ? Promise.resolve({ ...pod, spec: { ...pod.spec, ...live } }) : Promise.reject(new KubeError('NotFound', 404, 'there is none'))) };
   const send = vi.fn(async (type: 'placement.request', payload: never) => ledger.run('operator', type, payload));
   const sources = { isEnforced: () => true, pod: () => pod, api, client: new MemoryChain(ledger), chain: { send }, waiting: new WaitingPods({ addAfter: () => undefined }, () => 0), lost: () => undefined };
   const reconciler = new SchedulerReconciler(sources as unknown as SchedulerSources);
   for (let passes = 0; passes < 3; passes++) await expect(reconciler.reconcile(uidOf('p'))).rejects.toMatchObject({ code: 'VolumePending' });
-  expect([send.mock.calls.length, ledger.record<NodeRecord>(stateKeys.node('eu-1'))!.allocated.pods]).toEqual([1, 0]);
+  expect([send.mock.calls.length, ledger.record<NodeRecord>(stateKeys.node('eu-1'))!.allocated.pods]).toEqual(expected);
 });
 
 it.each([
