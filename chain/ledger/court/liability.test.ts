@@ -170,16 +170,26 @@ describe('a vote that is disputed (9.1 governance disputes)', () => {
     expect([receiptFee(), chain.record(`parameters-due/${id}`)]).toEqual([1, undefined]);
   });
 
-  it('leaves a parameter as a later vote has set it', () => {
-    const [id] = [3, 5].map((value) => {
+  it.each([
+    ['as a later vote has set it', [3, 5], [0], 5],
+    ['as a later vote has set it once more', [3, 3], [0], 3],
+    ['as the vote before has set it', [3, 5], [1], 3],
+    ['as before both of two that are annulled', [3, 5], [0, 1], 1],
+    ['as before both, if the later is annulled first', [3, 5], [1, 0], 1],
+  ])('leaves a parameter %s', (_how, values, annulled, expected) => {
+    const ids = values.map((value) => {
       const proposal = voted(fee(value));
       for (const days of [7, 3]) chain.pass(days * DAY);
       return proposal;
-    }) as [string, string];
-    const caseId = dispute(id).transactionId;
-    chain.judge(caseId, chain.draw(caseId).map(() => 0));
-    chain.pass(14 * DAY);
-    expect([chain.proposal(id).state, receiptFee()]).toEqual(['Annulled', 5]);
+    });
+    const cases = annulled.map((index) => {
+      const caseId = dispute(ids[index]!).transactionId;
+      chain.judge(caseId, chain.draw(caseId).map(() => 0));
+      return caseId;
+    });
+    for (const caseId of cases) chain.pass(chain.case(caseId).deadline - chain.header.timestamp);
+    expect(ids.map((id) => chain.proposal(id).state === 'Annulled')).toEqual(ids.map((_, index) => annulled.includes(index)));
+    expect(receiptFee()).toBe(expected);
   });
 
   it('hears nobody on the panel who has a vote or a node', () => {

@@ -1,6 +1,6 @@
 // Changes of the economy's parameters, each within bounds that let it be undone, in force from a stated height (agreement 5.2).
 import { stateKeys, type AccountRecord } from '../../../types.js';
-import type { ProposalContent } from '../../../governanceTypes.js';
+import { governanceKeys, type ProposalContent, type ProposalRecord } from '../../../governanceTypes.js';
 import { quorum } from '../../../../receipts/quorum.js';
 import { schedule, unschedule } from '../../due/due.js';
 import { Refusal } from '../../ledgerError.js';
@@ -16,6 +16,12 @@ export const PARAMETERS_DUE = 'parameters';
 const pendingKey = (id: string) => `parameters-due/${id}`;
 /** → what they were before a proposal changed them, for the court. */
 const beforeKey = (id: string) => `parameters-before/${id}`;
+/** → Setters, of those in force. */
+const SETTERS_KEY = 'parameters-setters';
+/** → Setters, of what they were before a proposal changed them. */
+const settersBeforeKey = (id: string) => `parameters-setters-before/${id}`;
+/** The id of the proposal that set each; '' where none did since version 2. */
+type Setters = Partial<Record<ParameterName, string>>;
 /** → {time} at which those were changed that waited for their height, ms since the epoch. */
 const lateKey = (id: string) => `parameters-changed/${id}`;
 
@@ -68,9 +74,21 @@ export function changeDueParameters(state: Overlay, block: BlockContext, id: str
 function change(state: Overlay, block: BlockContext, changes: Partial<Parameters>, id: string): void {
   const agreed = agreedParameters(state, block.genesis);
   const names = Object.keys(changes) as ParameterName[];
-  // No vote can be annulled in version 1.
-  if (protocolAt(state, block.height) >= 2) state.write(beforeKey(id), Object.fromEntries(names.map((name) => [name, agreed[name]])));
   changeParameters(state, changes);
+  // No vote can be annulled in version 1.
+  if (protocolAt(state, block.height) < 2) return;
+  const setters = state.read<Setters>(SETTERS_KEY) ?? {};
+  const ofEach = <T>(value: (name: ParameterName) => T) => Object.fromEntries(names.map((name) => [name, value(name)]));
+  state.write(beforeKey(id), ofEach((name) => agreed[name]));
+  state.write(settersBeforeKey(id), ofEach((name) => setters[name] ?? ''));
+  state.write(SETTERS_KEY, { ...setters, ...ofEach(() => id) });
+}
+
+/** What a parameter would be without that proposal, and by which: annulled ones before it do not count. */
+function without(state: Overlay, id: string, name: ParameterName): { value: number; setter: string } {
+  const setter = state.read<Setters>(settersBeforeKey(id))![name]!;
+  if (setter !== '' && state.read<ProposalRecord>(governanceKeys.proposal(setter))!.state === 'Annulled') return without(state, setter, name);
+  return { value: state.read<Parameters>(beforeKey(id))![name], setter };
 }
 
 /** When they took effect if that was after the proposal was carried out, ms since the epoch; Infinity while they wait for their height. */
@@ -79,19 +97,20 @@ export const changedLaterAt = (state: Overlay, id: string): number | undefined =
 /** Whether it has yet to come, or what was before is on record: before version 2 it was not. */
 export const canUndoParameters = (state: Overlay, id: string): boolean => [pendingKey(id), beforeKey(id)].some((key) => state.get(key) !== undefined);
 
-/** Back to what they were, where nothing else has changed them since; returns what was done, in words. */
+/** Back to what they were, where no later proposal has set them, be it to the same value; returns what was done, in words. */
 export function undoParameters(state: Overlay, block: BlockContext, { changes, height }: Content, id: string): string {
-  const before = state.read<Partial<Parameters>>(beforeKey(id));
-  if (!before) {
+  if (state.get(beforeKey(id)) === undefined) {
     unschedule(state, { height: height - 1 }, PARAMETERS_DUE, id);
     if (state.get(pendingKey(id)) !== undefined) state.remove(pendingKey(id));
     return 'its changes do not come into force';
   }
-  const agreed = agreedParameters(state, block.genesis);
-  const back = Object.fromEntries(Object.entries(before).filter(([name]) => agreed[name as ParameterName] === changes[name as ParameterName])) as Partial<Parameters>;
-  const fault = combinationFault({ ...agreed, ...back });
+  const setters = state.read<Setters>(SETTERS_KEY) ?? {};
+  const undone = (Object.keys(changes) as ParameterName[]).filter((name) => setters[name] === id).map((name) => ({ name, ...without(state, id, name) }));
+  const back = Object.fromEntries(undone.map(({ name, value }) => [name, value]));
+  const fault = combinationFault({ ...agreedParameters(state, block.genesis), ...back });
   if (fault !== undefined) return `its changes stay, for ${fault}`;
   changeParameters(state, back);
+  state.write(SETTERS_KEY, { ...setters, ...Object.fromEntries(undone.map(({ name, setter }) => [name, setter])) });
   return `${Object.entries(back).map(([name, value]) => `${name} ${value}`).join(', ') || 'nothing'} again from block ${block.height + 1} on`; // prettier-ignore
 }
 
