@@ -96,7 +96,7 @@ export function readConfig(argv: readonly string[]): WebhookConfig {
     .option('--state-dir <dir>', 'where a self-made certificate is kept', '.enc/webhooks')
     .option('--tls-cert <file>', 'serving certificate (PEM); self-made when absent', readable)
     .option('--tls-key <file>', 'its key (PEM)', readable)
-    .option('--tls-ca <file>', 'CA bundle for the API server (PEM)', readable)
+    .option('--tls-ca <file>', 'CA bundle for the API server (PEM); the certificate itself when absent or not there')
     .option('--client-ca <file>', 'answer only clients with a certificate of this authority (PEM)', readable)
     .option('--log-level <level>', LOG_LEVELS.join(', '), level, 'info');
   command.parse([...argv], { from: 'user' });

@@ -42,7 +42,7 @@ export function createMetrics() {
     }),
     certificateExpiry: new Gauge({
       name: 'enc_webhook_certificate_expiry_seconds',
-      help: 'Unix time at which the serving certificate ends; 0 until this process is ready.',
+      help: 'Unix time at which the serving certificate ends, or its authority if that is sooner; 0 until this process is ready.',
       registers,
     }),
   };

@@ -140,6 +140,13 @@ describe('behind a Service', () => {
     }
   });
 
+  it('does not miss its authority once that has ended, when the other replicas take it out', async () => {
+    const now = new Date();
+    const [mine, other] = await Promise.all([new Date(now.getTime() - 4_000 * 86_400_000), now].map(async (made) => (await makeAuthority(made)).certificate));
+    const live = webhookConfigurations({ at, authority: unitedAuthorities(other!, mine!, now) }).at(-1)!;
+    expect(tamperedHooks(watchedConfigurations({ at, authority: mine! }, {}, now).at(-1)!, live)).toEqual([]);
+  });
+
   it('has room for every replica again after somebody filled the bundle', async () => {
     const now = new Date();
     const [a, b, later] = await Promise.all([now, now, new Date(now.getTime() + 86_400_000)].map(async (made) => (await makeAuthority(made)).certificate));

@@ -11,7 +11,7 @@ import { apply, CONFIGURATION, FIELD_MANAGER, OPERATOR_USER, orNothing, location
 import { registry, type Registration } from './registry.js';
 import { PATHS } from './server.js';
 import { mended, tamperedHooks, type Hooked } from './tamperedHooks.js';
-import { expiryOf } from './tls/selfMade.js';
+import { certificatesIn, endOfPem } from './tls/pem.js';
 
 const TIMEOUT_SECONDS = 10;
 
@@ -190,11 +190,12 @@ export async function register(api: KubeApi, reachable: Reachable, known: Known 
   }
 }
 
-/** What is watched for changes by others. Behind a Service the bundle is every replica's to add to, but nobody's to take this one's authority out of. With an empty authority, any will do. */
-export function watchedConfigurations(reachable: Reachable, known: Known): Hooked[] {
+/** What is watched for changes by others. Behind a Service the bundle is every replica's to add to, but nobody's to take this one's authority out of while it is valid. With an empty authority, any will do. */
+export function watchedConfigurations(reachable: Reachable, known: Known, now: Date = new Date()): Hooked[] {
   const all = webhookConfigurations(reachable, known);
   if (typeof reachable.at === 'string' && reachable.authority !== '') return all;
-  return all.map((one) => ({ ...withAnyAuthority(one), trusts: certificatesIn(reachable.authority) }));
+  const trusts = certificatesIn(reachable.authority).filter((pem) => endOfPem(pem) > now.getTime());
+  return all.map((one) => ({ ...withAnyAuthority(one), trusts }));
 }
 
 /** Only to be compared. */
@@ -229,14 +230,3 @@ export function unitedAuthorities(own: string, others: string, now: Date): strin
   // In one order for every replica: otherwise each would write the same set anew.
   return [...mine, ...(mine.length + valid.length > MAX_AUTHORITIES ? [] : valid)].toSorted().join('');
 }
-
-/** ms since the epoch; of one that cannot be read, long ago. The API server passes over it: whoever added it is not to keep the configuration from being put right. */
-function endOfPem(pem: string): number {
-  try {
-    return expiryOf(pem).getTime();
-  } catch {
-    return 0;
-  }
-}
-
-const certificatesIn = (pem: string): string[] => [...pem.matchAll(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g)].map(([one]) => `${one}\n`);

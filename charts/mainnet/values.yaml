@@ -143,7 +143,8 @@ webhooks:
     size: 64Mi
     className: ''
   tls:
-    # Self-made by each replica and renewed without a restart. With cert-manager: its Certificate, reloaded when it is rotated.
+    # Self-made by each replica and renewed without a restart. With cert-manager: its Certificate, renewed every week and reloaded.
+    # The issuer's authority has to be renewed two weeks or more before it ends; see docs/operations/runbooks/certificate-expiry.md.
     certManager:
       enabled: false
       # { name: …, kind: Issuer | ClusterIssuer }

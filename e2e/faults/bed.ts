@@ -7,7 +7,8 @@ import { chartEnvironment } from '../../chain/node/testing/config.js';
 import type { Genesis } from '../../chain/types.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
 import { kubeApiFromFile } from '../../kube/kubeApiFromFile.js';
-import { expiryOf, makeAuthority, makeServing, SERVING_DAYS, type PemPair } from '../../webhooks/tls/selfMade.js';
+import { endOfPem } from '../../webhooks/tls/pem.js';
+import { makeAuthority, makeServing, SERVING_DAYS, type PemPair } from '../../webhooks/tls/selfMade.js';
 import { providerContext } from '../cluster/config.js';
 import { defaultNodes } from '../cluster/defaultNodes.js';
 import { localLayout } from '../cluster/local/layout.js';
@@ -136,7 +137,7 @@ export class Bed {
       writeFileSync(path.join(folder, `${name}.new`), text, { mode: 0o600 });
       renameSync(path.join(folder, `${name}.new`), path.join(folder, name));
     }
-    return expiryOf(certificate);
+    return new Date(endOfPem(certificate));
   }
   expiredCertificate(): Promise<Date> {
     return this.certify(new Date(Date.now() - (SERVING_DAYS + 1) * DAY_MS));

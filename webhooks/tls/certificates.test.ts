@@ -5,7 +5,7 @@ import os from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { readGiven, selfMade, watchFiles } from './certificates.js';
-import { SERVING_DAYS } from './selfMade.js';
+import { makeAuthority, makeServing, SERVING_DAYS, type PemPair } from './selfMade.js';
 
 const DAY_MS = 86_400_000;
 let folder: string;
@@ -63,6 +63,26 @@ describe('selfMade', () => {
 });
 
 describe('given files', () => {
+  function given({ certificate, key }: PemPair, authority?: string) {
+    const files = { certificate: path.join(folder, 'tls.crt'), key: path.join(folder, 'tls.key'), authority: path.join(folder, 'ca.crt') };
+    writeFileSync(files.certificate, certificate);
+    writeFileSync(files.key, key);
+    if (authority !== undefined) writeFileSync(files.authority, authority);
+    return readGiven(files);
+  }
+
+  it('end with their authority, and not with another of its name in the bundle', async () => {
+    const [signer, sooner, lasting] = await Promise.all([makeAuthority(later(-3_640)), makeAuthority(later(-3_645)), makeAuthority(later(0))]);
+    const bundle = [sooner, signer, lasting].map(({ certificate }) => `${certificate}\n`).join('');
+    const daysLeft = async (by: PemPair) => Math.round((given(await makeServing(by, 'a.svc', new Date()), bundle).expires.getTime() - Date.now()) / DAY_MS);
+    expect([await daysLeft(signer), await daysLeft(lasting)]).toEqual([10, SERVING_DAYS]);
+  });
+
+  it.each([undefined, ''])('whose bundle is %j are their own authority', async (authority) => {
+    const serving = await selfMade(folder, 'a.svc', new Date());
+    expect(given(serving, authority)).toEqual({ ...serving, authority: serving.certificate });
+  });
+
   it('are read, and noticed when they change', async () => {
     const { certificate, key } = await selfMade(folder, '127.0.0.1', new Date());
     const files = { certificate: path.join(folder, 'tls.crt'), key: path.join(folder, 'tls.key') };

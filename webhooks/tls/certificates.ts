@@ -1,17 +1,19 @@
 // Keeps the serving certificate: given files are watched and reloaded; a self-made one is kept in the state directory and renewed before it ends.
 import { existsSync, mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { expiryOf, makeAuthority, makeServing, SERVING_DAYS, type PemPair } from './selfMade.js';
+import { endOfChain, endOfPem } from './pem.js';
+import { makeAuthority, makeServing, SERVING_DAYS, type PemPair } from './selfMade.js';
 
 export interface ServingCertificate extends PemPair {
   /** PEM of the authority that the API server is to trust. */
   authority: string;
+  /** Or its authority, if that ends sooner. */
   expires: Date;
 }
 export interface GivenFiles {
   certificate: string;
   key: string;
-  /** CA bundle; the certificate file itself when absent. */
+  /** CA bundle; the certificate file itself when absent, empty or not there: some issuers of cert-manager give none. */
   authority?: string;
 }
 
@@ -20,12 +22,9 @@ const RENEW_BEFORE_MS = (SERVING_DAYS / 3) * DAY_MS;
 
 export function readGiven(files: GivenFiles): ServingCertificate {
   const certificate = readFileSync(files.certificate, 'utf8');
-  return {
-    certificate,
-    key: readFileSync(files.key, 'utf8'),
-    authority: readFileSync(files.authority ?? files.certificate, 'utf8'),
-    expires: expiryOf(certificate),
-  };
+  const bundle = files.authority !== undefined && existsSync(files.authority) ? readFileSync(files.authority, 'utf8') : '';
+  const authority = bundle || certificate;
+  return { certificate, key: readFileSync(files.key, 'utf8'), authority, expires: endOfChain(certificate, authority) };
 }
 
 /** Whole or not at all: a crash leaves the old file. */
@@ -38,8 +37,7 @@ function writePrivately(file: string, text: string): void {
 function parsePair(text: string): PemPair | undefined {
   try {
     const pair = JSON.parse(text) as PemPair;
-    expiryOf(pair.certificate);
-    return pair;
+    return endOfPem(pair.certificate) > 0 ? pair : undefined;
   } catch {
     return undefined;
   }
@@ -57,12 +55,12 @@ async function kept(folder: string, name: string, valid: (pair: PemPair) => bool
 /** Reads or makes authority and certificate under `folder`; renews either when less than a third of its time is left. */
 export async function selfMade(folder: string, host: string, now: Date): Promise<ServingCertificate> {
   mkdirSync(folder, { recursive: true, mode: 0o700 });
-  const lasting = ({ certificate }: PemPair) => expiryOf(certificate).getTime() - now.getTime() > RENEW_BEFORE_MS;
+  const lasting = ({ certificate }: PemPair) => endOfPem(certificate) - now.getTime() > RENEW_BEFORE_MS;
   const authority = await kept(folder, 'authority', lasting, () => makeAuthority(now));
   const name = `serving-${host.replaceAll(/[^\w.-]/g, '_')}`;
   const fits = (pair: PemPair & { authority?: string }) => lasting(pair) && pair.authority === authority.certificate;
   const serving = await kept(folder, name, fits, async () => ({ ...(await makeServing(authority, host, now)), authority: authority.certificate }));
-  return { certificate: serving.certificate, key: serving.key, authority: authority.certificate, expires: expiryOf(serving.certificate) };
+  return { certificate: serving.certificate, key: serving.key, authority: authority.certificate, expires: endOfChain(serving.certificate, authority.certificate) };
 }
 
 /** Calls `changed` when one of the files has another modification time; returns what stops it. Polled, because mounted secrets change by link. */

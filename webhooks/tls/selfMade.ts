@@ -62,7 +62,3 @@ export async function makeServing(authority: PemPair, host: string, now: Date): 
   });
   return { certificate: certificate.toString('pem'), key: await privatePem(keys.privateKey) };
 }
-
-export function expiryOf(certificate: string): Date {
-  return new x509.X509Certificate(certificate).notAfter;
-}

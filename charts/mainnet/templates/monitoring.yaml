@@ -155,7 +155,7 @@ spec:
           for: 1h
           labels: { severity: warning }
           annotations:
-            summary: The webhooks' certificate was not renewed and ends within a week.
+            summary: The webhooks' certificate was not renewed, and it or its authority ends within a week.
             runbook_url: {{ $runbooks }}/certificate-expiry.md
 {{- end }}
 {{- if .Values.monitoring.dashboard.enabled }}

@@ -113,6 +113,7 @@ spec:
         target: { type: Utilization, averageUtilization: {{ .Values.webhooks.autoscaling.targetCPUUtilizationPercentage }} }
 {{- end }}
 {{- if $certManager.enabled }}
+{{- $host := printf "%s-webhooks.%s.svc" $name .Release.Namespace }}
 ---
 apiVersion: cert-manager.io/v1
 kind: Certificate
@@ -122,7 +123,12 @@ metadata:
   labels: {{- include "mainnet.labels" . | nindent 4 }}
 spec:
   secretName: {{ $name }}-webhooks-tls
-  dnsNames: [{{ $name }}-webhooks.{{ .Release.Namespace }}.svc]
+  {{- if le (len $host) 64 }}
+  commonName: {{ $host }}
+  {{- end }}
+  dnsNames: [{{ $host }}]
+  # Every week of its 90 days: cert-manager does not issue it anew when its authority is renewed, and the old one may end first.
+  renewBefore: 1992h
   privateKey: { algorithm: ECDSA, size: 256, rotationPolicy: Always }
   issuerRef: {{- toYaml $certManager.issuerRef | nindent 4 }}
 {{- end }}
