@@ -36,7 +36,7 @@ function listen(prefer: string | undefined, there = 1) {
     committed();
     await new Promise((resolve) => setImmediate(resolve));
   };
-  return { commit, sent: () => writes.filter((heights) => heights.length > 0) };
+  return { commit, response, store, sent: () => writes.filter((heights) => heights.length > 0) };
 }
 
 it('sends each block at once to who asks for nothing', async () => {
@@ -65,6 +65,14 @@ it('sends what it holds where no further block comes', async () => {
 it('holds nothing that was there when it was asked', async () => {
   const { sent } = listen('hold=5', 3);
   await expect.poll(sent).toEqual([[2], [3]]);
+});
+
+it('reads no past block for a listener that has gone while it waited for its turn', async () => {
+  const { response, store, commit } = listen(undefined, 3);
+  const read = vi.spyOn(store, 'block');
+  response.emit('close');
+  await commit();
+  expect(read).not.toHaveBeenCalled();
 });
 
 it('holds little', async () => {

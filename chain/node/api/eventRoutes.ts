@@ -79,8 +79,6 @@ async function stream({ store, onCommit }: ApiContext, { longReads, held }: { lo
   closed.signal.addEventListener('abort', () => wake());
   /** Whether the listener has taken it; undefined where there is no such block. What is read is not kept here while it is waited for. */
   const send = (height: number): boolean | undefined => {
-    // While it waited for its turn; the store may be closed by now.
-    if (response.socket?.destroyed) return true;
     const block = store.block(height);
     if (!block) return undefined;
     unsent += eventOf(block);
@@ -92,7 +90,7 @@ async function stream({ store, onCommit }: ApiContext, { longReads, held }: { lo
     for (let height = first; !closed.signal.aborted; ) {
       if (height < store.bodiesFrom) return; // dropped before this listener took it: it is told when it asks again
       // Past ones in turn: a listener that takes them as fast as they are read would leave no time for anything else until it has the whole chain.
-      const flowing = height < store.height ? await longReads.inTurn(() => send(height)) : send(height);
+      const flowing = height < store.height ? await longReads.inTurn(() => closed.signal.aborted || send(height)) : send(height);
       if (flowing === undefined) {
         await new Promise<void>((resolve) => (wake = resolve));
         continue;
