@@ -1,11 +1,11 @@
 // Cases that the ledger opens, proves and decides alone, from what it holds itself (agreement 6.1, 9.2).
-import { sha256OfJson } from '../../../crypto/canonicalJson.js';
 import type { CaseRecord, CourtDecision, Evidence } from '../../courtTypes.js';
 import type { BlockContext } from '../operation.js';
 import { slashOf } from '../slashing/slash.js';
 import type { Overlay } from '../state.js';
 import { event, type SystemEvent } from '../systemEvent.js';
 import { caseObject, decide, newCase } from './caseLife.js';
+import { breachCaseId } from './enforcement.js';
 import { fileEvidence } from './evidence.js';
 
 const LEDGER = '';
@@ -47,7 +47,7 @@ export function removeBreacher(state: Overlay, block: BlockContext, slashId: str
   const { account, subject, offence, state: stands } = slashOf(state, slashId);
   if (stands === 'Reversed') return undefined;
   const claim = `${subject} committed ${offence} (slash ${slashId})`;
-  const id = sha256OfJson({ breach: slashId });
+  const id = breachCaseId(slashId);
   const evidence: Evidence = { type: 'record', key: `slash/${slashId}` };
   openByLedger(state, block, { id, category: 'Security', respondent: account, remedy: 'RemoveNode', subject, amount: 0, claim, evidence });
   return event('case.open', caseObject({ id }), 'Upheld', `${claim}: nothing is placed there any more; account ${account} can appeal case ${id}`);

@@ -8,8 +8,6 @@ import type { CourtPayloads } from '../../courtTypes.js';
 import type { SlashRecord } from '../../economyTypes.js';
 import { agreementHash } from '../../signedMessages.js';
 import { stateKeys, type AccountRecord, type SupplyRecord, type TransactionType } from '../../types.js';
-import { Overlay } from '../state.js';
-import { slash } from '../slashing/slash.js';
 import { ARBITRATORS, DAY, GovernedChain, governedGenesis, VALIDATOR_KEYS } from '../testing/governedChain.js';
 import { agreementDeploy, agreementSpec } from '../testing/samplePayloads.js';
 import { doubleVote } from '../testing/testEvidence.js';
@@ -211,6 +209,14 @@ describe('what the ledger decides alone (9.2)', () => {
       expect([ask('bank'), ask('bank')]).toEqual(['Upheld', 'Opened']);
     });
 
+    it('leaves a small claim to a panel while its finding is being appealed', () => {
+      chain.run('operator', 'tenant.assign', { namespace: 'payments', account: keyOf('bank').publicKey });
+      chain.run('bank', 'tenant.agree', { namespace: 'payments', pays: true });
+      const [[finding]] = [...chain.state.list('case/')] as [[string, string]];
+      expect(chain.run('operator', 'case.appeal', { caseId: finding.slice('case/'.length), grounds: 'on' }).code).toBe('Appealed');
+      expect(ask('bank')).toBe('Opened');
+    });
+
     it('awards the penalty that is agreed, whatever is claimed', () => {
       chain.run('operator', 'tenant.assign', { namespace: 'payments', account: keyOf('bank').publicKey });
       chain.run('bank', 'tenant.agree', { namespace: 'payments', pays: true });
@@ -245,12 +251,7 @@ describe('what the ledger decides alone (9.2)', () => {
 
   it('removes a node whose owner was penalised for tampering, and lets it back when an appeal succeeds', () => {
     chain.registerArbitrators();
-    const state = new Overlay(chain.state);
-    const block = { genesis: chain.genesis, height: chain.header.height, timestamp: chain.header.timestamp, parameters: { receiptTamperingPercent: 25, appealWindowMs: 14 * DAY, offenceWindowMs: 14 * DAY } };
-    const account = keyOf('node-operator').publicKey;
-    slash(state, block as never, { account, subject: 'node/eu-1', offence: 'receiptTampering', evidence: 'a forked log' });
-    chain.state.apply(state.changes());
-    chain.tree = chain.tree.update(state.changes());
+    chain.penalise({ account: keyOf('node-operator').publicKey, subject: 'node/eu-1', offence: 'receiptTampering', evidence: 'a forked log' });
     const told = chain.pass(1_000).at(-1)!;
     expect(told).toMatchObject({ operationType: 'case.open', code: 'Upheld' });
     chain.admit('pod-1');

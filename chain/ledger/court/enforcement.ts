@@ -1,5 +1,6 @@
 // What a decision does to the parties: held while an appeal is possible, carried out for good when none is, and taken back when a higher tier overturns it (agreement 9.2, 10.1).
 import type { AgreementSpec } from '../../../api/index.js';
+import { sha256OfJson } from '../../../crypto/canonicalJson.js';
 import type { CaseRecord } from '../../courtTypes.js';
 import { stateKeys, type AgreementRecord } from '../../types.js';
 import { accountOf, move, type Purse } from '../accounts/money.js';
@@ -105,7 +106,7 @@ export function enforceForGood(state: Overlay, block: BlockContext, record: Case
       break;
     case 'ReverseSlash': {
       const { id, state: stands } = slashOf(state, slashIdOf(record));
-      if (stands === 'Appealed') (upheld ? () => reverseSlash(state, id) : () => finaliseSlash(state, block, id))();
+      if (stands === 'Appealed') (upheld ? () => reverse(state, block, id) : () => finaliseSlash(state, block, id))();
       break;
     }
     case 'TerminateAgreement':
@@ -120,6 +121,16 @@ export function enforceForGood(state: Overlay, block: BlockContext, record: Case
       break;
   }
   return { ...record, held: 0 };
+}
+
+/** The case by which the ledger removes who got that penalty. */
+export const breachCaseId = (slashId: string): string => sha256OfJson({ breach: slashId });
+
+/** Since version 2 with the removal that rests on the penalty alone, which no panel has heard. */
+function reverse(state: Overlay, { height }: BlockContext, slashId: string): void {
+  reverseSlash(state, slashId);
+  const removal = protocolAt(state, height) < 2 ? undefined : state.read<CaseRecord>(stateKeys.case(breachCaseId(slashId)));
+  if (removal?.decisions.at(-1)!.tier === 0) takeBack(state, removal, causeOf(removal));
 }
 
 /** Only what this case did; in version 1 also what another wants that found it done. */

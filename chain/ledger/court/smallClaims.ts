@@ -29,6 +29,8 @@ function upholdWhatWasFound(state: Overlay, block: BlockContext, record: CaseRec
     const found = state.read<CaseRecord>(stateKeys.case(levelCaseId(DECISION_LATENCY, respondent, decision.time)));
     const hash = sha256OfJson({ type: 'record', key } satisfies Evidence);
     if (found?.decisions.at(-1)!.decision !== 'Upheld' || !found.evidence.some((known) => known.by === '' && known.hash === hash)) continue;
+    // It is being appealed.
+    if (found.state !== 'Decided' && found.state !== 'Closed') continue;
     state.write(compensatedKey(decision.pod.uid), { case: id });
     return ledgerDecides(state, block, record, { upheld: true, award: Math.min(amount, block.parameters.slaPenalty), reason: `case ${found.id} found that ${key} was decided too late` });
   }

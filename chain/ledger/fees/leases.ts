@@ -1,6 +1,7 @@
 // Storage of placed pods: set aside a day ahead, settled daily to the byte and millisecond, the rest given back at the end (agreement 4.2).
 import type { LeaseRecord } from '../../economyTypes.js';
 import { stateKeys, type AccountRecord } from '../../types.js';
+import { heirOf } from '../accounts/heirOf.js';
 import { move } from '../accounts/money.js';
 import { schedule } from '../due/due.js';
 import type { BlockContext } from '../operation.js';
@@ -11,8 +12,10 @@ export const LEASE_DUE = 'lease';
 const DAY_MS = 86_400_000;
 const leaseKey = (podUid: string) => `lease/${podUid}`;
 
+/** Whoever took over from its payer's key pays. */
 export function leaseOf(state: Overlay, podUid: string): LeaseRecord | undefined {
-  return state.read<LeaseRecord>(leaseKey(podUid));
+  const lease = state.read<LeaseRecord>(leaseKey(podUid));
+  return lease && { ...lease, payer: heirOf(state, lease.payer) };
 }
 
 /** What a day of it costs at most, µBPI, rounded up. */

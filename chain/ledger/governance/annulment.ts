@@ -7,7 +7,7 @@ import type { BlockContext } from '../operation.js';
 import { protocolAt } from '../protocol/protocol.js';
 import type { Overlay } from '../state.js';
 import { withCause, withoutCause } from './causes.js';
-import { canUndoParameters, changedLaterAt, undoParameters } from './contents/parameterChange.js';
+import { canUndoParameters, changedLaterAt, isPending, resumeParameters, undoParameters } from './contents/parameterChange.js';
 import { CLOSE_DUE, endProposal, EXECUTE_DUE, proposalOf, writeProposal } from './proposalLife.js';
 
 /** Open ones, and changes of parameters that took effect within the appeal window or have yet to. Throws Refusal 'UnknownProposal', 'AlreadyEnded'. */
@@ -25,7 +25,7 @@ export function mustBeAnnullable(state: Overlay, { timestamp, parameters }: Bloc
 export function stayProposal(state: Overlay, { height }: BlockContext, id: string, caseId: string): void {
   const record = proposalOf(state, id);
   if (record.stayedBy !== undefined && protocolAt(state, height) < 2) return;
-  if (record.state === 'Voting' || record.state === 'Passed') writeProposal(state, { ...record, stayedBy: withCause(record.stayedBy, caseId) });
+  if (record.state === 'Voting' || record.state === 'Passed' || isPending(state, id)) writeProposal(state, { ...record, stayedBy: withCause(record.stayedBy, caseId) });
 }
 
 export function letProposalGoOn(state: Overlay, block: BlockContext, id: string, caseId: string): void {
@@ -35,6 +35,7 @@ export function letProposalGoOn(state: Overlay, block: BlockContext, id: string,
   writeProposal(state, others ? { ...record, stayedBy: others } : record);
   // Its time came while it was stayed.
   if (!others && record.state === 'Passed' && endOf(state, record.executesAt!, EXECUTE_DUE, id) <= block.timestamp) schedule(state, { at: block.timestamp }, EXECUTE_DUE, id);
+  if (!others && record.content.kind === 'EconomicParameter') resumeParameters(state, block, record.content, id);
 }
 
 export function annulProposal(state: Overlay, block: BlockContext, id: string, caseId: string): void {

@@ -25,11 +25,12 @@ export function removedSubjects(state: Overlay): ReadonlySet<string> {
 }
 
 /** Of a node whose name another owner has taken meanwhile: its marks hold, and that one is left alone. */
-const formerOf = (subject: string): string => `former/${subject}`;
+const formerOf = (subject: string, owner: string): string => `former/${subject}/${owner}`;
 
+/** The name may be another's node, or in the removal of another's. */
 function subjectOf(state: Overlay, named: string, owner: string): string {
-  const node = state.read<NodeRecord>(named);
-  return !node || node.operator === heirOf(state, owner) ? named : formerOf(named);
+  const holders = [state.read<NodeRecord>(named)?.operator, state.read<RemovalRecord>(governanceKeys.removal(named))?.owner];
+  return holders.some((holder) => holder !== undefined && heirOf(state, holder) !== owner) ? formerOf(named, owner) : named;
 }
 
 interface Removal {
@@ -41,7 +42,8 @@ interface Removal {
   sued?: { keyHash?: string | undefined };
 }
 
-export function recordRemoval(state: Overlay, { height }: BlockContext, named: string, { by, owner, sued }: Removal): void {
+export function recordRemoval(state: Overlay, { height }: BlockContext, named: string, { by, owner: answering, sued }: Removal): void {
+  const owner = heirOf(state, answering);
   const isNode = named.startsWith('node/') && protocolAt(state, height) >= 2;
   const subject = isNode && sued ? subjectOf(state, named, owner) : named;
   const key = governanceKeys.removal(subject);
@@ -63,7 +65,8 @@ export function renewRemovals(state: Overlay): void {
 
 /** By one that wanted it, or altogether. */
 export function takeBackRemoval(state: Overlay, named: string, by?: string): void {
-  for (const subject of [named, formerOf(named)]) takeBack(state, subject, by);
+  const former = state.records<RemovalRecord>(governanceKeys.removal(formerOf(named, '')));
+  for (const subject of [named, ...former.map((one) => one.subject)]) takeBack(state, subject, by);
 }
 
 function takeBack(state: Overlay, subject: string, by: string | undefined): void {

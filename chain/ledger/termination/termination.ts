@@ -21,14 +21,14 @@ const ACCOUNTS = 'account/';
 const BATCH = 500;
 const PARTS = 256;
 
-/** At once when it is involuntary; a voluntary end has its notice first. The first cause stands. */
+/** At once when it is involuntary; a voluntary end has its notice first. The first cause stands, and the successor of a notice that is overtaken. */
 export function terminate(state: Overlay, block: BlockContext, why: Pick<TerminationRecord, 'cause' | 'reason' | 'successor'>): TerminationRecord {
   const { cause } = why;
   const known = terminationOf(state);
   if (known && (known.state === 'Terminated' || cause === 'voluntary')) return known;
   const { timestamp, height, parameters } = block;
   const at = cause === 'voluntary' ? timestamp + parameters.terminationNoticeMs : timestamp;
-  const record: TerminationRecord = { ...why, state: 'Notice', at, height, cursor: 0 };
+  const record: TerminationRecord = { ...(known?.successor ? { successor: known.successor } : {}), ...why, state: 'Notice', at, height, cursor: 0 };
   state.write(TERMINATION_KEY, record);
   schedule(state, { at }, TERMINATION_DUE, String(at));
   return record;

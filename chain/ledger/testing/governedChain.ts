@@ -5,11 +5,15 @@ import { predicateIn } from '../../../receipts/predicateIn.js';
 import type { Statement } from '../../../receipts/types.js';
 import { ballotCommitment } from '../../courtBallot.js';
 import type { Ballot, CaseRecord } from '../../courtTypes.js';
+import type { SlashRecord } from '../../economyTypes.js';
 import type { ProposalContent, ProposalRecord } from '../../governanceTypes.js';
 import type { AccountRecord, Genesis, Payloads, TransactionResult, TransactionType } from '../../types.js';
 import { stateKeys } from '../../types.js';
 import { checkSupply } from '../accounts/supply.js';
 import type { BlockExecution } from '../executeBlock.js';
+import { parametersIn } from '../parameters/parameters.js';
+import { slash } from '../slashing/slash.js';
+import { Overlay } from '../state.js';
 import { encodeTransaction, signTransaction } from '../transaction.js';
 import { economyGenesis } from './economyWorld.js';
 import { ReadyChain } from './readyChain.js';
@@ -50,6 +54,15 @@ export class GovernedChain extends ReadyChain {
   pass(ms: number): Statement['predicate'][] {
     const { statements } = this.commit([], this.header.timestamp + ms);
     return statements.map(predicateIn);
+  }
+
+  /** As if its evidence had been reported in the last block. */
+  penalise(offence: Parameters<typeof slash>[2]): SlashRecord {
+    const state = new Overlay(this.state);
+    const record = slash(state, { ...this.header, genesis: this.genesis, parameters: parametersIn(state, this.genesis) } as never, offence)!;
+    this.state.apply(state.changes());
+    this.tree = this.tree.update(state.changes());
+    return record;
   }
 
   propose(content: ProposalContent, actor = 'bank'): TransactionResult {

@@ -60,9 +60,20 @@ function apply(state: Overlay, block: BlockContext, { changes, height }: Content
   return `${what}, in force from block ${height} on`;
 }
 
-/** Their height has come. What would not fit others that changed meanwhile is not changed. */
-export function changeDueParameters(state: Overlay, block: BlockContext, id: string): SystemEvent {
-  const changes = state.read<Partial<Parameters>>(pendingKey(id))!;
+const proposalAt = (state: Overlay, id: string) => state.read<ProposalRecord>(governanceKeys.proposal(id))!;
+
+/** Whether it was carried out, and its changes are not in force yet. */
+export const isPending = (state: Overlay, id: string): boolean => state.get(pendingKey(id)) !== undefined;
+
+/** The court holds them up no longer; their height may have passed. */
+export function resumeParameters(state: Overlay, block: BlockContext, { height }: Content, id: string): void {
+  if (isPending(state, id) && height - 1 <= block.height) schedule(state, { height: block.height + 1 }, PARAMETERS_DUE, id);
+}
+
+/** Their height has come. What would not fit others that changed meanwhile is not changed, and what the court has stayed waits. */
+export function changeDueParameters(state: Overlay, block: BlockContext, id: string): SystemEvent | undefined {
+  const changes = state.read<Partial<Parameters>>(pendingKey(id));
+  if (!changes || proposalAt(state, id).stayedBy !== undefined) return undefined;
   state.remove(pendingKey(id));
   const fault = combinationFault({ ...agreedParameters(state, block.genesis), ...changes });
   if (fault === undefined) change(state, block, changes, id);
@@ -87,12 +98,12 @@ function change(state: Overlay, block: BlockContext, changes: Partial<Parameters
 /** What a parameter would be without that proposal, and by which: annulled ones before it do not count. */
 function without(state: Overlay, id: string, name: ParameterName): { value: number; setter: string } {
   const setter = state.read<Setters>(settersBeforeKey(id))![name]!;
-  if (setter !== '' && state.read<ProposalRecord>(governanceKeys.proposal(setter))!.state === 'Annulled') return without(state, setter, name);
+  if (setter !== '' && proposalAt(state, setter).state === 'Annulled') return without(state, setter, name);
   return { value: state.read<Parameters>(beforeKey(id))![name], setter };
 }
 
 /** When they took effect if that was after the proposal was carried out, ms since the epoch; Infinity while they wait for their height. */
-export const changedLaterAt = (state: Overlay, id: string): number | undefined => (state.get(pendingKey(id)) === undefined ? state.read<{ time: number }>(lateKey(id))?.time : Infinity);
+export const changedLaterAt = (state: Overlay, id: string): number | undefined => (isPending(state, id) ? Infinity : state.read<{ time: number }>(lateKey(id))?.time);
 
 /** Whether it has yet to come, or what was before is on record: before version 2 it was not. */
 export const canUndoParameters = (state: Overlay, id: string): boolean => [pendingKey(id), beforeKey(id)].some((key) => state.get(key) !== undefined);
@@ -101,17 +112,19 @@ export const canUndoParameters = (state: Overlay, id: string): boolean => [pendi
 export function undoParameters(state: Overlay, block: BlockContext, { changes, height }: Content, id: string): string {
   if (state.get(beforeKey(id)) === undefined) {
     unschedule(state, { height: height - 1 }, PARAMETERS_DUE, id);
-    if (state.get(pendingKey(id)) !== undefined) state.remove(pendingKey(id));
+    if (isPending(state, id)) state.remove(pendingKey(id));
     return 'its changes do not come into force';
   }
   const setters = state.read<Setters>(SETTERS_KEY) ?? {};
-  const undone = (Object.keys(changes) as ParameterName[]).filter((name) => setters[name] === id).map((name) => ({ name, ...without(state, id, name) }));
-  const back = Object.fromEntries(undone.map(({ name, value }) => [name, value]));
-  const fault = combinationFault({ ...agreedParameters(state, block.genesis), ...back });
-  if (fault !== undefined) return `its changes stay, for ${fault}`;
-  changeParameters(state, back);
+  const own = (Object.keys(changes) as ParameterName[]).filter((name) => setters[name] === id).map((name) => ({ name, ...without(state, id, name) }));
+  const valuesOf = (some: typeof own) => Object.fromEntries(some.map(({ name, value }) => [name, value]));
+  const faultOf = (some: typeof own) => combinationFault({ ...agreedParameters(state, block.genesis), ...valuesOf(some) });
+  const fault = faultOf(own);
+  const undone = fault === undefined ? own : own.filter((one) => faultOf([one]) === undefined);
+  changeParameters(state, valuesOf(undone));
   state.write(SETTERS_KEY, { ...setters, ...Object.fromEntries(undone.map(({ name, setter }) => [name, setter])) });
-  return `${Object.entries(back).map(([name, value]) => `${name} ${value}`).join(', ') || 'nothing'} again from block ${block.height + 1} on`; // prettier-ignore
+  const done = `${undone.map(({ name, value }) => `${name} ${value}`).join(', ') || 'nothing'} again from block ${block.height + 1} on`;
+  return fault === undefined ? done : `${done}; the rest stays, for ${fault}`;
 }
 
 export const parameterRules = { check, apply };
