@@ -83,6 +83,11 @@ describe('given files', () => {
     expect(given(serving, authority)).toEqual({ ...serving, authority: serving.certificate });
   });
 
+  it('give the API server no key that is in the file of the certificate', async () => {
+    const { certificate, key } = await selfMade(folder, 'a.svc', new Date());
+    expect(given({ certificate: `${certificate}\n${key}`, key }).authority).toBe(certificate);
+  });
+
   it('are read, and noticed when they change', async () => {
     const { certificate, key } = await selfMade(folder, '127.0.0.1', new Date());
     const files = { certificate: path.join(folder, 'tls.crt'), key: path.join(folder, 'tls.key') };

@@ -1,7 +1,7 @@
 // Keeps the serving certificate: given files are watched and reloaded; a self-made one is kept in the state directory and renewed before it ends.
 import { existsSync, mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { endOfChain, endOfPem } from './pem.js';
+import { certificatesIn, endOfChain, endOfPem } from './pem.js';
 import { makeAuthority, makeServing, SERVING_DAYS, type PemPair } from './selfMade.js';
 
 export interface ServingCertificate extends PemPair {
@@ -23,7 +23,8 @@ const RENEW_BEFORE_MS = (SERVING_DAYS / 3) * DAY_MS;
 export function readGiven(files: GivenFiles): ServingCertificate {
   const certificate = readFileSync(files.certificate, 'utf8');
   const bundle = files.authority !== undefined && existsSync(files.authority) ? readFileSync(files.authority, 'utf8') : '';
-  const authority = bundle || certificate;
+  // Without the key, which may be in the same file: whoever reads webhook configurations gets this.
+  const authority = bundle || certificatesIn(certificate).join('').trimEnd();
   return { certificate, key: readFileSync(files.key, 'utf8'), authority, expires: endOfChain(certificate, authority) };
 }
 

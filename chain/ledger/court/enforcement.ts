@@ -28,7 +28,7 @@ export function enforceForNow(state: Overlay, block: BlockContext, record: CaseR
   const upheld = isUpheld(record);
   if (record.remedy === 'RemoveNode') {
     const isNew = protocolAt(state, block.height) >= 2;
-    if (upheld && (isNew || !isRemoved(state, record.subject))) removeNow(state, block, record);
+    if (upheld && (isNew ? !isRepeated(record) : !isRemoved(state, record.subject))) removeNow(state, block, record);
     if (!upheld) takeBack(state, record, isNew ? causeOf(record) : undefined);
   }
   if (record.remedy === 'AnnulProposal') (upheld ? stayProposal : letProposalGoOn)(state, block, proposalIdOf(record), record.id);
@@ -106,7 +106,7 @@ export function enforceForGood(state: Overlay, block: BlockContext, record: Case
       break;
     case 'ReverseSlash': {
       const { id, state: stands } = slashOf(state, slashIdOf(record));
-      if (stands === 'Appealed') (upheld ? () => reverse(state, block, id) : () => finaliseSlash(state, block, id))();
+      if (stands === 'Appealed') (upheld ? () => reverse(state, id) : () => finaliseSlash(state, block, id))();
       break;
     }
     case 'TerminateAgreement':
@@ -126,11 +126,12 @@ export function enforceForGood(state: Overlay, block: BlockContext, record: Case
 /** The case by which the ledger removes who got that penalty. */
 export const breachCaseId = (slashId: string): string => sha256OfJson({ breach: slashId });
 
-/** Since version 2 with the removal that rests on the penalty alone, which no panel has heard. */
-function reverse(state: Overlay, { height }: BlockContext, slashId: string): void {
+/** With the removal that rests on the penalty alone, which no panel has upheld. Of one in version 1 it is not on record who else wants it. */
+function reverse(state: Overlay, slashId: string): void {
   reverseSlash(state, slashId);
-  const removal = protocolAt(state, height) < 2 ? undefined : state.read<CaseRecord>(stateKeys.case(breachCaseId(slashId)));
-  if (removal?.decisions.at(-1)!.tier === 0) takeBack(state, removal, causeOf(removal));
+  const removal = state.read<CaseRecord>(stateKeys.case(breachCaseId(slashId)));
+  if (!removal || protocolAt(state, removal.height) < 2) return;
+  if (!removal.decisions.some((one) => one.decision === 'Upheld' && one.for > 0)) takeBack(state, removal, causeOf(removal));
 }
 
 /** Only what this case did; in version 1 also what another wants that found it done. */
@@ -150,5 +151,7 @@ function breachAgreement(state: Overlay, block: BlockContext, hash: string): voi
 
 const causeOf = ({ id }: CaseRecord) => `case ${id}`;
 const isUpheld = ({ decisions }: CaseRecord) => decisions.at(-1)!.decision === 'Upheld';
+/** An appeal found no panel, and what was upheld stands as it is. */
+const isRepeated = ({ decisions }: CaseRecord) => decisions.at(-2)?.decision === 'Upheld' && decisions.at(-1)!.for === 0;
 export const proposalIdOf = ({ subject }: Pick<CaseRecord, 'subject'>): string => subject.slice('proposal/'.length);
 export const slashIdOf = ({ subject }: Pick<CaseRecord, 'subject'>): string => subject.slice('slash/'.length);

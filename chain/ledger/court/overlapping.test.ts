@@ -72,6 +72,17 @@ describe('a change of parameters', () => {
     expect(parameters()).toMatchObject({ receiptFee: 1, unbondingMs: 30 * DAY });
     expect(chain.proposal(id).outcome).toMatch(/receiptFee 1 again from block \d+ on; the rest stays, for unbondingMs/);
   });
+
+  it('is not undone to two values of which each fits alone', () => {
+    const first = carriedOut({ unbondingMs: 30 * DAY });
+    const firstCase = foundWrong(first);
+    carriedOut({ appealWindowMs: 20 * DAY });
+    const last = carriedOut({ unbondingMs: 40 * DAY, appealWindowMs: 5 * DAY });
+    close(firstCase);
+    close(foundWrong(last));
+    expect([first, last].map((id) => chain.proposal(id).state)).toEqual(['Annulled', 'Annulled']);
+    expect(parameters()).toMatchObject({ unbondingMs: 40 * DAY, appealWindowMs: 20 * DAY });
+  });
 });
 
 describe('the removal of a node', () => {
@@ -108,6 +119,26 @@ describe('the removal of a node', () => {
     expect(commit('owner-a', 'm')).toBe('Removed');
     close(caseId);
     expect(commit('owner-a', 'm')).toBe('Committed');
+  });
+
+  it('is taken back for the second owner of its name after the first has returned', () => {
+    const [first, second] = ['owner-a', 'owner-b'].map(suedAndGone) as [string, string];
+    hear(first);
+    voted({ kind: 'AccountRoles', account: of('owner-a'), roles: ['node-operator'] });
+    hear(second);
+    chain.run('owner-b', 'case.appeal', { caseId: second, grounds: 'on' });
+    hear(second, false);
+    expect(commit('owner-b', 'm')).toBe('Committed');
+  });
+
+  it.each([['before', 0], ['after', 10.5]])('ends with it although an appeal against the removal finds no panel %s that', (_when, days) => {
+    const id = penalised('receiptTampering');
+    const [reversal, removal] = [hear(sue({ remedy: 'ReverseSlash', subject: `slash/${id}` }, 'owner-a')), breachCaseId(id)];
+    chain.commit(ARBITRATORS.map((name) => chain.sign(name, 'arbitrator.resign', {})));
+    chain.pass(days * DAY + 1_000);
+    chain.run('owner-a', 'case.appeal', { caseId: removal, grounds: 'on' });
+    while (chain.case(reversal).state !== 'Closed' || chain.case(removal).state !== 'Closed') chain.pass(DAY / 2);
+    expect([chain.case(removal).decisions.at(-1)!.reason, commit('owner-a', 'm')]).toEqual(['no panel could be drawn in time', 'Committed']);
   });
 
   it('outlasts that penalty where a panel has upheld it', () => {

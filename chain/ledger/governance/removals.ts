@@ -27,9 +27,10 @@ export function removedSubjects(state: Overlay): ReadonlySet<string> {
 /** Of a node whose name another owner has taken meanwhile: its marks hold, and that one is left alone. */
 const formerOf = (subject: string, owner: string): string => `former/${subject}/${owner}`;
 
-/** The name may be another's node, or in the removal of another's. */
+/** The name may be another's node, or in the removal of another's, also of one that has returned. */
 function subjectOf(state: Overlay, named: string, owner: string): string {
-  const holders = [state.read<NodeRecord>(named)?.operator, state.read<RemovalRecord>(governanceKeys.removal(named))?.owner];
+  const [node, known] = [state.read<NodeRecord>(named), state.read<RemovalRecord>(governanceKeys.removal(named))];
+  const holders = [node?.operator, known && (known.owner ?? node?.operator ?? '')];
   return holders.some((holder) => holder !== undefined && heirOf(state, holder) !== owner) ? formerOf(named, owner) : named;
 }
 

@@ -120,7 +120,7 @@ export function undoParameters(state: Overlay, block: BlockContext, { changes, h
   const valuesOf = (some: typeof own) => Object.fromEntries(some.map(({ name, value }) => [name, value]));
   const faultOf = (some: typeof own) => combinationFault({ ...agreedParameters(state, block.genesis), ...valuesOf(some) });
   const fault = faultOf(own);
-  const undone = fault === undefined ? own : own.filter((one) => faultOf([one]) === undefined);
+  const undone = fault === undefined ? own : own.reduce<typeof own>((some, one) => (faultOf([...some, one]) === undefined ? [...some, one] : some), []);
   changeParameters(state, valuesOf(undone));
   state.write(SETTERS_KEY, { ...setters, ...Object.fromEntries(undone.map(({ name, setter }) => [name, setter])) });
   const done = `${undone.map(({ name, value }) => `${name} ${value}`).join(', ') || 'nothing'} again from block ${block.height + 1} on`;
