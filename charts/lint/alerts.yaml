@@ -69,6 +69,7 @@ tests:
       # Tried again once a minute.
       - { series: 'enc_operator_passes_total{controller="NetworkPolicy",result="Forbidden"}', values: _x20 1+0.5x160 }
     promql_expr_test:
+      - { expr: 'count_over_time(ALERTS{namespace=""}[90m])', eval_time: 90m, exp_samples: [] }
       # The minute from which each fires.
       - expr: min by (alertname) (min_over_time(timestamp(ALERTS{alertstate="firing"})[90m:30s])) / 60
         eval_time: 90m

@@ -47,7 +47,8 @@ function failures({ pod, judgement: { verdict, remedy, because }, action }: Judg
     rule,
     result: called === 'audit' ? ('warn' as const) : ('fail' as const),
     source: SOURCE,
-    message: `${message}; to cure it, ${cure}`,
+    // Policy Reporter takes results that differ in their properties alone for one.
+    message: `pod ${pod}: ${message}; to cure it, ${cure}`,
     ...(regulation === '' ? {} : { category: regulation }),
     properties: { kind, pod, ...(called === 'audit' && because?.name !== name ? { remedy: 'report' } : done) },
   }));
