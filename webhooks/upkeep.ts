@@ -1,4 +1,5 @@
 // Keeps the serving certificate, and what the API server has of this program, as they should be: looked at every minute, and at once when files, policies or somebody else change them.
+import { existsSync } from 'node:fs';
 import type { Server } from 'node:https';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Gate } from '../api/gate.js';
@@ -71,7 +72,10 @@ export class Upkeep {
 
   /** Resolves when everything is registered; looks after it from then on. */
   async begin(stopping: AbortSignal): Promise<void> {
-    const { config, context } = this.parts;
+    const { config, context, logger } = this.parts;
+    const authority = config.tls?.authority;
+    // Some issuers of cert-manager write none.
+    if (authority !== undefined && !existsSync(authority)) logger.warn(`--tls-ca ${authority} is not there; the certificate stands for its authority until it is`);
     while (!stopping.aborted && !(await this.#look())) await sleep(START_AGAIN_MS);
     this.#isKeptUp = true;
     this.#configurations.start();

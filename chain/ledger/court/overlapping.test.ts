@@ -11,10 +11,11 @@ import { BPI, keyOf } from '../testing/testGenesis.js';
 import { breachCaseId } from './enforcement.js';
 
 let chain: GovernedChain;
-beforeEach(() => {
-  chain = new GovernedChain(governedGenesis({ protocol: 2 }));
+beforeEach(() => begin(2));
+function begin(protocol: 1 | 2): void {
+  chain = new GovernedChain(governedGenesis({ protocol }));
   chain.commit(ARBITRATORS.map((name) => chain.sign(name, 'arbitrator.register', { categories: ['Governance', 'Security'], conflicts: [] })));
-});
+}
 
 const of = (name: string) => keyOf(name).publicKey;
 const parameters = () => parametersIn(new Overlay(chain.state), chain.genesis);
@@ -119,6 +120,15 @@ describe('the removal of a node', () => {
     expect(commit('owner-a', 'm')).toBe('Removed');
     close(caseId);
     expect(commit('owner-a', 'm')).toBe('Committed');
+  });
+
+  it('outlasts a penalty of version 1, when others who wanted it were not recorded', () => {
+    begin(1);
+    const id = penalised('receiptTampering');
+    voted({ kind: 'SecurityPatch', version: 2, height: 1 });
+    for (let i = 0; i < 2; i++) chain.pass(1_000);
+    close(hear(sue({ remedy: 'ReverseSlash', subject: `slash/${id}` }, 'owner-a')));
+    expect([chain.record<SlashRecord>(`slash/${id}`)!.state, commit('owner-a', 'm')]).toEqual(['Reversed', 'Removed']);
   });
 
   it('is taken back for the second owner of its name after the first has returned', () => {

@@ -271,6 +271,20 @@ describe('GET /v1/events', () => {
     await expect.poll(() => commits.size).toBe(0);
   });
 
+  it('goes on when listeners reset their connections, and forgets them', async () => {
+    const sockets = Array.from({ length: 12 }, () => connect((server.address() as AddressInfo).port, '127.0.0.1'));
+    await expect.poll(() => sockets.every(({ connecting }) => !connecting)).toBe(true);
+    // All at once, so that they are reset one by one while they wait for their turn.
+    for (const socket of sockets) socket.write(`GET /v1/events?from=${store.height - 1} HTTP/1.1\r\nhost: x\r\n\r\n`);
+    await Promise.all(sockets.map((socket) => once(socket, 'data')));
+    for (const socket of sockets.toReversed()) {
+      socket.resetAndDestroy();
+      await new Promise((resolve) => setImmediate(resolve));
+    }
+    expect(await events('/v1/events?from=1', {}, 3)).toEqual([1, 2, 3]);
+    await expect.poll(() => commits.size).toBe(0);
+  });
+
   it('sends who is far ahead of it to another validator, instead of being silent', async () => {
     expect(await get('/v1/events?from=5000')).toMatchObject({ status: 503, body: { error: { code: 'NotYet', field: 'from' } } });
   });

@@ -61,10 +61,12 @@ export class SnapshotMaker {
       await this.files.finish({ version: 1, header, certificate: certificate!, steps, depth, parts, edge }, store.bodiesFrom);
       this.#parts = parts.length;
       this.hooks.made(header.height, parts.length);
-    } finally {
-      pinned.release();
+    } catch (error) {
       // One that did not fit has taken the last room, which the blocks need.
       await this.files.dropUnfinished();
+      throw error;
+    } finally {
+      pinned.release();
     }
   }
 

@@ -106,7 +106,7 @@ function without(state: Overlay, id: string, name: ParameterName): { value: numb
 export const changedLaterAt = (state: Overlay, id: string): number | undefined => (isPending(state, id) ? Infinity : state.read<{ time: number }>(lateKey(id))?.time);
 
 /** Whether it has yet to come, or what was before is on record: before version 2 it was not. */
-export const canUndoParameters = (state: Overlay, id: string): boolean => [pendingKey(id), beforeKey(id)].some((key) => state.get(key) !== undefined);
+export const canUndoParameters = (state: Overlay, id: string): boolean => isPending(state, id) || state.get(beforeKey(id)) !== undefined;
 
 /** Back to what they were, where no later proposal has set them, be it to the same value; returns what was done, in words. */
 export function undoParameters(state: Overlay, block: BlockContext, { changes, height }: Content, id: string): string {
