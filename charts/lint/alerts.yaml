@@ -12,7 +12,10 @@ tests:
       - { series: 'bpci_validator_missing{pod="validator-1",validator="validator-0"}', values: 1x180 }
       - { series: 'bpci_volume_free_bytes{pod="validator-0"}', values: 21x180 }
       - { series: 'bpci_volume_size_bytes{pod="validator-0"}', values: 100x180 }
-      - { series: bpci_height, values: 1+15x180 }
+      - { series: bpci_height, values: 100+15x180 }
+      - { series: 'bpci_height{container="relay",pod="relay-0"}', values: 95+15x180 }
+      # Away for ten minutes.
+      - { series: 'bpci_height{container="relay",pod="relay-1"}', values: 95+15x39 stale _x19 995+15x120 }
       - { series: bpci_account_balance, values: 100x180 }
       - { series: bpci_account_stake, values: 50000x180 }
       - { series: bpci_account_stake_needed, values: 45000x180 }
@@ -50,6 +53,8 @@ tests:
       - { series: 'bpci_validator_missing{pod="validator-1",validator="validator-2"}', values: 0x19 1x160 }
       - { series: 'bpci_volume_free_bytes{pod="validator-0"}', values: 21x19 19x160 }
       - { series: 'bpci_volume_size_bytes{pod="validator-0"}', values: 100x180 }
+      - { series: 'bpci_height{container="relay",pod="relay-0"}', values: 1+15x19 286x160 }
+      - { series: 'bpci_height{container="relay",pod="relay-1"}', values: 1+15x19 stale }
       - { series: bpci_mempool_transactions, values: 0x19 1001x160 }
       - { series: 'bpci_evidence_total{kind="commit"}', values: 0x19 1x160 }
       # Series with a code in them begin with the first such answer.
@@ -87,6 +92,7 @@ tests:
           - { labels: '{alertname="ObjectsLeftAside"}', value: 20 }
           - { labels: '{alertname="NetworkPolicyFailing"}', value: 20.5 }
           - { labels: '{alertname="NodesUnheard"}', value: 25 }
+          - { labels: '{alertname="RelayMissing"}', value: 25 }
           - { labels: '{alertname="AgreementExpiry"}', value: 25 }
           - { labels: '{alertname="AccountLow"}', value: 25 }
           - { labels: '{alertname="PolicyViolations"}', value: 29.5 }
@@ -104,6 +110,15 @@ tests:
     promql_expr_test:
       - { expr: 'count(ALERTS{alertname="AccountLow",alertstate="firing",account="agent"})', eval_time: 20m, exp_samples: [{ value: 1 }] }
       - { expr: 'ALERTS{alertname="AccountLow"}', eval_time: 65m, exp_samples: [] }
+
+  - name: a relay that runs and stays behind is missing, but none that has halted with the chain
+    interval: 30s
+    input_series:
+      - { series: 'bpci_height{container="relay",pod="relay-0"}', values: 1+15x79 1201x100 }
+      - { series: 'bpci_height{container="relay",pod="relay-1"}', values: 1+15x19 286x79 1201x80 }
+    promql_expr_test:
+      - { expr: 'count(ALERTS{alertname="RelayMissing",alertstate="firing"})', eval_time: 31m, exp_samples: [{ value: 1 }] }
+      - { expr: 'count_over_time(ALERTS{alertname="RelayMissing"}[35m])', eval_time: 90m, exp_samples: [] }
 
   - name: few large transactions fill the mempool
     interval: 30s
@@ -125,7 +140,8 @@ tests:
   - name: programs that start again and again, or never get ready, and a pod that stays hidden
     interval: 30s
     input_series:
-      - { series: bpci_height, values: 7x180 }
+      - { series: 'bpci_height{container="relay",pod="relay-0"}', values: 7x180 }
+      - { series: 'bpci_height{container="relay",pod="relay-1"}', values: 7x180 }
       - { series: bpci_halted, values: 0x180 }
       - { series: 'bpci_validator_missing{pod="validator-0",validator="validator-2"}', values: &looping 1x8 0 1x8 0 1x8 0 1x8 0 1x8 0 1x8 0 1x8 0 1x8 0 1x8 0 1x8 0 1x8 0 1x8 0 1x8 0 1x8 0 1x8 0 1x8 0 1x8 0 1x8 0 1x8 }
       - { series: 'bpci_validator_missing{pod="validator-1",validator="validator-2"}', values: *looping }
@@ -156,4 +172,5 @@ tests:
         exp_samples:
           - { labels: '{alertname="ChainHalted"}', value: 1 }
           - { labels: '{alertname="OperatorMissing"}', value: 1 }
+          - { labels: '{alertname="RelayMissing"}', value: 1 }
           - { labels: '{alertname="WebhookErring"}', value: 1 }

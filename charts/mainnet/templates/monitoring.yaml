@@ -52,6 +52,16 @@ spec:
           annotations:
             summary: {{ "Others have no link to {{ $labels.validator }}." | quote }}
             runbook_url: {{ $runbooks }}/validator-missing.md
+        {{- with int .Values.relays.replicas }}
+        - alert: RelayMissing
+          # Counts those that have what the chain had five minutes ago.
+          expr: (count(bpci_height{container="relay"} >= scalar(max(bpci_height offset 5m))) or vector(0)) < {{ . }}
+          for: 15m
+          labels: { severity: warning, namespace: {{ $namespace }} }
+          annotations:
+            summary: A relay is down or does not follow the chain. Its readers get old answers, and it may miss blocks that validators drop.
+            runbook_url: {{ $runbooks }}/relay-missing.md
+        {{- end }}
         - alert: WebhookErring
           # For longer than the rate remembers a single one. Those codes blame the request, and a webhook that is not ready has no certificate.
           expr: sum(rate(enc_webhook_answers_total{code!~"Malformed|TooLarge|TooNew|AdmissionConflict",decision="failed"}[2m])) > 0 or max(enc_webhook_certificate_expiry_seconds) == 0 or absent_over_time(enc_webhook_certificate_expiry_seconds[1m])

@@ -71,6 +71,11 @@
 {{- if and .Values.webhooks.tls.certManager.enabled (not .Values.webhooks.tls.certManager.issuerRef.name) }}
 {{- fail "webhooks.tls.certManager.issuerRef.name is missing: name the Issuer that signs the webhooks' certificate" }}
 {{- end }}
+{{- with .Values.monitoring }}
+{{- if and .rules.enabled .serviceMonitor.enabled (not (regexMatch "^([0-9]{1,4}ms|[1-5]?[0-9]s)$" .serviceMonitor.interval)) }}
+{{- fail (printf "monitoring.serviceMonitor.interval is %s, but the alerts take a program that reports nothing for a minute for dead: give seconds below 60, such as 30s" .serviceMonitor.interval) }}
+{{- end }}
+{{- end }}
 {{- with .Values.nodeAgent }}
 {{- if and (not .perNode) (or .tpm.resource .keys) }}
 {{- fail "nodeAgent.perNode is false, but nodeAgent.tpm.resource or nodeAgent.keys is set: one agent for all nodes reaches none of their TPMs and folders, so leave them out or set perNode to true" }}
