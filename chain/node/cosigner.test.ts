@@ -108,6 +108,17 @@ describe('Cosigner', () => {
     expect(a.note).toBeUndefined();
   });
 
+  it('keeps only so many lines of a peer for heads to come, and those of others all the same', () => {
+    const misfits: Cosignature[] = [];
+    const a = new Cosigner({ chainId, ed25519: keys[0]!.ed25519 }, last, (one) => misfits.push(one));
+    const lines = cosigners().map((member) => member.committed(header(5, 9_000), set)!);
+    for (const from of [1, 2]) a.received(lines[from]!, from);
+    for (let i = 0; i < 100; i++) a.received({ ...lines[3]!, line: `made up ${i}` }, 3);
+    a.committed(header(5, 9_000), set);
+    expect(misfits).toHaveLength(16);
+    expect(opened(a.note)).toMatchObject({ cosigners: [0, 1, 2] });
+  });
+
   it('is one of the followers when it is no member', () => {
     const follower = new Cosigner({ chainId, ed25519: testSet(5).keys[4]!.ed25519 }, last);
     expect(follower.committed(header(5, 9_000), set)).toBeUndefined();

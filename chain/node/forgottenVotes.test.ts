@@ -1,5 +1,5 @@
 // Which of the votes that others show are believed, and what a validator does at their height.
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { generateEd25519, signEd25519 } from '../../crypto/ed25519.js';
 import { toHex } from '../../crypto/encoding.js';
 import { signingInput } from '../consensus/signing.js';
@@ -22,7 +22,7 @@ function validator(...records: VoteRecord<string>[]) {
     append: async (record: VoteRecord<string>) => void (records.push(record), happened.push(`logged ${record.vote.payload.type} of ${record.vote.from} at ${record.height}`)),
   };
   const logger = { warn: (message: string) => happened.push(message.split('; ')[1]!) } as unknown as Logger;
-  return { forgotten: new ForgottenVotes({ chainId: 'test', publicKey: own.publicKey }, log, { logger, restart: () => happened.push('restart') }), happened };
+  return { forgotten: new ForgottenVotes({ chainId: 'test', publicKey: own.publicKey }, log, { logger, restart: () => happened.push('restart') }), happened, log };
 }
 
 describe('ForgottenVotes', () => {
@@ -55,6 +55,43 @@ describe('ForgottenVotes', () => {
     forgotten.shown([signed(commit), signed(roundChange)], 5);
     await forgotten.mayVote(5, SELF);
     expect(happened).toEqual(['it takes them up again', 'logged roundChange of 2 at 5', 'restart']);
+  });
+
+  it('only follows after a round change that names another prepared round than the log has', async () => {
+    const { forgotten, happened } = validator({ height: 5, vote: signed(commit), prepared: { round: 0, digest, block: 'block', prepares: [] } });
+    forgotten.shown([signed({ ...roundChange, round: 2, preparedRound: 1 })], 5);
+    await forgotten.mayVote(5, SELF);
+    expect(happened).toEqual(['it only follows until their block is final']);
+  });
+
+  it('takes up a vote of a later round than that which the log has', async () => {
+    const { forgotten, happened } = validator({ height: 5, vote: signed(prepare(5)), prepared: null });
+    forgotten.shown([signed({ ...prepare(5), round: 1 })], 5);
+    expect([await forgotten.mayVote(5, SELF), happened]).toEqual([false, ['it takes them up again', 'logged prepare of 2 at 5', 'restart']]);
+  });
+
+  it('logs those of the highest height alone, whatever was shown before and after', async () => {
+    const { forgotten, log } = validator();
+    forgotten.shown([signed({ ...prepare(4), round: 1 }), signed(prepare(7)), signed(prepare(6))], 3);
+    await forgotten.mayVote(7, SELF);
+    expect(log.from(0).map(({ vote }) => vote.payload)).toEqual([prepare(7)]);
+  });
+
+  it('takes up those of a later height after it has only followed', async () => {
+    const { forgotten, log } = validator();
+    forgotten.shown([signed(commit)], 5);
+    await forgotten.mayVote(5, SELF);
+    forgotten.shown([signed(prepare(6))], 6);
+    await forgotten.mayVote(6, SELF);
+    expect(log.from(0).map(({ vote }) => vote.payload)).toEqual([prepare(6)]);
+  });
+
+  it('does not start again where the log does not take them', async () => {
+    const { forgotten, happened, log } = validator();
+    vi.spyOn(log, 'append').mockRejectedValue(new Error('no space left on device'));
+    forgotten.shown([signed(prepare(5))], 5);
+    await expect(forgotten.mayVote(5, SELF)).rejects.toThrow('no space');
+    expect(happened).not.toContain('restart');
   });
 
   it.each([

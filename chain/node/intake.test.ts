@@ -16,6 +16,7 @@ import { MempoolLog } from './storage/mempoolLog.js';
 import { faultyDisk } from './testing/faultyDisk.js';
 import { temporaryDirectory } from './testing/temporaryDirectory.js';
 import { testCertificate, testChain, testReport, testTransaction } from './testing/testChain.js';
+import { TURN_MS } from './turnMs.js';
 
 const network = testChain(1);
 
@@ -177,6 +178,38 @@ describe('Intake', () => {
     const second = await start({ directory: first.directory, limits: { transactions: 2, bytes: 1e6, perSender: 1 } });
     expect(await second.intake.restore([...second.found, second.found[0]!])).toBe(3);
     await second.stop();
+  });
+
+  it('goes on hearing a validator that has told more in all than may wait at once', async () => {
+    const { pool, intake, stop } = await start();
+    let now = 0;
+    const clock = vi.spyOn(performance, 'now').mockImplementation(() => (now += TURN_MS / 2));
+    const large = 'x'.repeat(9 * 1024 * 1024);
+    const reading = intake.gossiped(1, [large, ...Array<string>(100).fill('nonsense')]);
+    for (let turns = 0; turns < 10; turns++) await othersDone();
+    await Promise.all([reading, intake.gossiped(1, [large, testReport(network, 'a')])]);
+    clock.mockRestore();
+    expect(pool.size).toBe(1);
+    await stop();
+  });
+
+  it('answers for what it has acknowledged, in this run or an earlier one, and not for what it was only told', async () => {
+    const { pool, intake, stop } = await start();
+    const [restored, given, told] = ['a', 'b', 'c'].map((name) => testReport(network, name)) as [string, string, string];
+    await intake.restore([restored]);
+    await intake.gossiped(1, [given, told]);
+    await intake.submit([given]);
+    // These alone stay in the log when it is pruned.
+    expect(pool.own().map(({ raw }) => raw)).toEqual([restored, given]);
+    await stop();
+  });
+
+  it('takes up what the next block is the last to take, and nothing that is over', async () => {
+    const { chain, pool, intake, stop } = await start();
+    const [over, last] = [testReport(network, 'a', chain.height), testReport(network, 'b', chain.height + 1)];
+    await intake.restore([over, last]);
+    expect([...pool.all()].map(({ raw }) => raw)).toEqual([last]);
+    await stop();
   });
 
   it('reads what others told in turns with all else, and some of each', async () => {

@@ -42,6 +42,13 @@ describe('Withholding', () => {
     expect([block(14, 'v2'), block(21, 'v1'), block(23, 'v1')]).toEqual([['b'], [], ['a']]);
   });
 
+  it('does not name who is behind for a block that follows at once', () => {
+    const { watch, block } = start();
+    watch.acknowledged('a', 'v2', 10);
+    watch.acknowledged('a', 'v1', 18, 5);
+    expect([block(19, 'v1'), block(21, 'v1')]).toEqual([[], ['a']]);
+  });
+
   it('forgets what is executed, expired, or was never here', () => {
     const { watch, block, here } = start(['a']);
     for (const id of ['a', 'never']) watch.acknowledged(id, 'v1', 1);

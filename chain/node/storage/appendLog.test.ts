@@ -1,5 +1,5 @@
 // The log keeps every record it reported durable: after a torn tail, a failing disk at every call, and a rewrite; damage is told from tearing.
-import { appendFileSync, readFileSync, truncateSync, writeFileSync } from 'node:fs';
+import { appendFileSync, constants, readFileSync, truncateSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
@@ -7,6 +7,7 @@ import { fromUtf8, utf8 } from '../../../crypto/encoding.js';
 import { faultyDisk } from '../testing/faultyDisk.js';
 import { temporaryDirectory } from '../testing/temporaryDirectory.js';
 import { AppendLog } from './appendLog.js';
+import { disk, type Disk } from './durableFile.js';
 import { encodeFrame, encodeLog, LOG_MAGIC, parseLog } from './logFrames.js';
 
 const reopen = async (file: string): Promise<string[]> => {
@@ -156,6 +157,35 @@ describe('AppendLog', () => {
     answers.push(...(await Promise.allSettled([log.append(utf8('c'))])));
     await log.close();
     expect(answers.map(({ status }) => status)).toEqual(['rejected', 'rejected', 'rejected']);
+  });
+
+  it('fails every later one also where the disk has room again', async () => {
+    const file = path.join(temporaryDirectory(), 'votes');
+    const full = faultyDisk(6);
+    const { log } = await AppendLog.open(file, { disk: full });
+    await expect(log.append(utf8('a'))).rejects.toMatchObject({ code: 'StorageFailed' });
+    full.calls = -Infinity;
+    await expect(log.append(utf8('b'))).rejects.toMatchObject({ code: 'StorageFailed' });
+    await log.close();
+  });
+
+  it('appends by writes that the system makes durable, also after a rewrite', async () => {
+    const file = path.join(temporaryDirectory(), 'votes');
+    let flagsOfLast: string | number = 0;
+    const watched: Disk = { ...disk, open: (name, flags, mode) => (name === file && (flagsOfLast = flags), disk.open(name, flags, mode)) };
+    const { log } = await AppendLog.open(file, { disk: watched });
+    expect(flagsOfLast & constants.O_DSYNC).toBe(constants.O_DSYNC);
+    await log.rewrite(() => []);
+    expect(flagsOfLast & constants.O_DSYNC).toBe(constants.O_DSYNC);
+    await log.close();
+  });
+
+  it('takes no file for empty that cannot be read', async () => {
+    const file = path.join(temporaryDirectory(), 'votes');
+    writeFileSync(file, encodeLog([utf8('kept')]));
+    const unreadable: Disk = { ...disk, readFile: () => Promise.reject(Object.assign(new Error('i/o error'), { code: 'EIO' })) };
+    await expect(AppendLog.open(file, { disk: unreadable })).rejects.toMatchObject({ code: 'StorageFailed' });
+    expect(await reopen(file)).toEqual(['kept']);
   });
 
   it('starts anew when a crash left an empty or half-written header', async () => {

@@ -64,6 +64,17 @@ describe('BlockStore', () => {
     await store.close();
   });
 
+  it('remembers how many votes were cast, by which an older copy of their log is known', async () => {
+    const directory = temporaryDirectory();
+    const [store, log] = [await BlockStore.open(directory, genesis), MerkleFrontier.empty()];
+    await store.commit({ block: testBlock(1, 0, log), state: [], votes: 7 });
+    await store.commit({ block: testBlock(2, 0, log), state: [] });
+    await store.close();
+    const again = await BlockStore.open(directory, genesis);
+    expect(again.votes).toBe(7);
+    await again.close();
+  });
+
   it('keeps the history of each scope as a chain over its receipts', async () => {
     const store = await filled(temporaryDirectory());
     const scope = 'object/Pod/shop/pod-1';

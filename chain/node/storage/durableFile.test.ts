@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { utf8 } from '../../../crypto/encoding.js';
 import { faultyDisk } from '../testing/faultyDisk.js';
 import { temporaryDirectory } from '../testing/temporaryDirectory.js';
-import { createFile, disk, makeDirectory, replaceFile, type Disk } from './durableFile.js';
+import { createFile, disk, makeDirectory, replaceFile, writeFully, type Disk } from './durableFile.js';
 
 /** Runs it with the first call failing, the second, and so on until none does; returns how many there are. */
 async function everyFault(write: (on: Disk, file: string) => Promise<void>, before: string | undefined, check: (content: string | undefined, failed: boolean) => void): Promise<number> {
@@ -61,6 +61,14 @@ describe('a file', () => {
     expect(readFileSync(file, 'utf8')).toBe('first');
   });
 
+  it('is written whole where the system takes a few bytes at a time', async () => {
+    const file = path.join(temporaryDirectory(), 'validator.key');
+    const handle = await disk.open(file, 'w');
+    await writeFully({ ...handle, write: (bytes, offset, length, position) => handle.write(bytes, offset, Math.min(length, 2), position) }, utf8('whole'), 0);
+    await handle.close();
+    expect(readFileSync(file, 'utf8')).toBe('whole');
+  });
+
   it('leaves nothing beside it when its disk is full', async () => {
     const directory = temporaryDirectory();
     const full: Disk = { ...disk, open: async (name, flags, mode) => {
@@ -77,6 +85,14 @@ describe('a folder', () => {
     const parent = path.join(temporaryDirectory(), 'a');
     await Promise.all([makeDirectory(disk, path.join(parent, 'b')), makeDirectory(disk, path.join(parent, 'b'))]);
     expect([parent, path.join(parent, 'b')].map((name) => statSync(name).mode & 0o777)).toEqual([0o700, 0o700]);
+  });
+
+  it('outlasts a crash, as each of its parents does', async () => {
+    const root = temporaryDirectory();
+    const counted = faultyDisk(Infinity);
+    await makeDirectory(counted, path.join(root, 'a', 'b'));
+    // sync of the root, and of a
+    expect(counted.calls).toBe(2);
   });
 
   it('that cannot be made ends with why', async () => {

@@ -47,6 +47,15 @@ describe('VoteLog', () => {
     expect(await reopened(file)).toEqual({ count: 4, heights: [], since: 4 });
   });
 
+  it('counts no vote before it is durable: after a crash the log would seem an older copy', async () => {
+    const log = await VoteLog.open<Vote>(newFile());
+    const appending = log.append(vote(1));
+    expect(log.cast).toBe(0);
+    await appending;
+    expect(log.cast).toBe(1);
+    await log.close();
+  });
+
   it('reads what was written before votes were counted', async () => {
     const file = newFile();
     const { log } = await AppendLog.open(file);
@@ -102,6 +111,10 @@ describe('a vote log', () => {
     const before = readFileSync(file);
     await expect(check(file, known)).rejects.toMatchObject({ code: 'RolledBack', exitCode: 2, message: expect.stringContaining('holds 2 of the 4 votes') as string });
     expect(readFileSync(file)).toEqual(before);
+  });
+
+  it('that lacks only the last vote is refused', () => {
+    expect(() => refuseRolledBack('votes.log', { cast: 3 }, 4)).toThrow('holds 3 of the 4 votes');
   });
 
   it.each([
