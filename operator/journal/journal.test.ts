@@ -226,6 +226,35 @@ describe('the ConfigMap', () => {
     expect([told(), codes()]).toEqual([['cut a', 'cut b'], ['JournalNotWritten']]);
   });
 
+  it('gets with the next write what it did not take', async () => {
+    const { state, outside, leader } = world();
+    const { journal, cutting } = leader();
+    await (await journal.carryOut([cutting('a')])).receipt;
+    vi.spyOn(outside, 'write').mockImplementationOnce(() => Promise.reject(new KubeError('Unreachable', 0, 'no answer')));
+    await minutes(1);
+    expect(Object.keys(state.data)).toHaveLength(1);
+    await journal.stop();
+    expect(state.data).toEqual({});
+  });
+
+  it('has room again for what is struck out', async () => {
+    const { leader } = world();
+    const { journal, cutting, codes } = leader();
+    for (let index = 0; index < 40; index++) await (await journal.carryOut(Array.from({ length: 16 }, () => ({ ...cutting(`p${index}`), reason: 'x'.repeat(1_000) })))).receipt;
+    expect(codes()).toEqual([]);
+  });
+
+  it('is read without taking over what a pass is busy with, or has just told', async () => {
+    const { state, outside, leader } = world();
+    const { journal, cutting } = leader();
+    const [send, look] = [vi.spyOn(outside, 'send'), vi.spyOn(outside, 'look')];
+    const deed = cutting('a');
+    await (await journal.carryOut([{ ...deed, do: () => deed.do().then(() => journal.resume()).then(() => vi.advanceTimersByTimeAsync(100)).then(() => true) }])).receipt;
+    await journal.resume();
+    await minutes(1);
+    expect([send.mock.calls.length, look.mock.calls.length, state.data]).toEqual([1, 0, {}]);
+  });
+
   it('keeps nothing waiting for long where it does not answer', async () => {
     const { outside, leader, told } = world();
     vi.spyOn(outside, 'write').mockImplementation(never);
@@ -302,6 +331,18 @@ describe('a pass that tells of its deed among other things', () => {
     expect(state.data).toEqual({});
   });
 
+  it('does not go on to its deed before that is written down, unless that takes long', async () => {
+    const { outside, leader } = world();
+    vi.spyOn(outside, 'write').mockImplementation(never);
+    const { journal, cutting } = leader();
+    const deed = vi.fn();
+    void journal.during((page) => page.write(cutting('a')).then(deed));
+    await vi.advanceTimersByTimeAsync(1_999);
+    expect(deed).not.toHaveBeenCalled();
+    await vi.advanceTimersByTimeAsync(1);
+    expect(deed).toHaveBeenCalled();
+  });
+
   it.each([
     [away, 2],
     [late, 1],
@@ -344,6 +385,15 @@ describe('a deed whose answer is lost', () => {
     await journal.carryOut([deed]);
     await minutes(1);
     expect([told(), state.data]).toEqual([['cut a', 'restored a', 'cut a'], {}]);
+  });
+
+  it('is told beside the same deed to the next object of its name', async () => {
+    const { told, done, journal, deed } = lost();
+    await done;
+    await vi.advanceTimersByTimeAsync(100);
+    await journal.carryOut([{ ...deed, action: 'cut the next a', trace: { ...deed.trace, uid: 'next' } }]);
+    await minutes(1);
+    expect(told()).toEqual(['cut a', 'cut the next a']);
   });
 
   it('is looked for again where the operator’s token was refused just then', async () => {

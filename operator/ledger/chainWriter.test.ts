@@ -24,3 +24,10 @@ it('sends only reports of what was done once it leads no more', async () => {
   await writer.send('reconcile.report', {} as never);
   expect(submit.mock.calls.map(([type]) => type)).toEqual(['reconcile.report']);
 });
+
+it('tells each time what was done, though it reads as a report that still waits for its block', async () => {
+  const submit = vi.fn(() => Promise.resolve({ finalised: () => Promise.reject(new ChainError('Timeout', 'late')) }));
+  const writer = new ChainWriter({ submit, head: () => ({ height: 7 }) } as unknown as ChainClient, createMetrics());
+  for (const operationId of ['first', 'second']) await expect(writer.send('reconcile.report', {} as never, { operationId })).rejects.toThrow('late');
+  expect(submit).toHaveBeenCalledTimes(2);
+});

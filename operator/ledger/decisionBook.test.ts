@@ -50,3 +50,29 @@ it('tells the newest decisions first, and looks for the receipts of those alone 
   expect(decisions.map(({ pod }) => pod)).toEqual(['web-9', 'web-5', 'web-3']);
   expect(receiptsFor.mock.calls.flat()).toMatchObject([{ name: 'web-9' }, { name: 'web-5' }]);
 });
+
+it('does not take a placement from a list that is older than its release', async () => {
+  const listState = async (prefix: string, each: (value: object, key: string) => boolean) => {
+    book.note(block({ operationType: 'placement.transition', code: 'Released' }));
+    each({ targetNode: 'eu-1', height: 5, state: 'Running' }, `${prefix}u`);
+  };
+  const book = new DecisionBook({ listState } as unknown as ChainClient, silentLogger());
+  await book.load();
+  expect(book.known('u')).toBeUndefined();
+});
+
+it('keeps the placement that a block has told while an older one was being read', async () => {
+  const pod = { metadata: { name: 'a', namespace: 'payments', uid: 'u' }, spec: { nodeName: 'eu-1' } } as Pod;
+  const book = new DecisionBook({ getState: async () => ({ value: { targetNode: 'eu-1', height: 5 }, height: 6 }) } as unknown as ChainClient, silentLogger());
+  const reading = book.nodeOf(pod);
+  book.note(block({ operationType: 'placement.request', code: 'Placed', details: { node: 'eu-2' } }));
+  await reading;
+  expect(await book.nodeOf(pod)).toBe('eu-2');
+});
+
+it('shows the receipt of a pod’s own placement, not that of another pod of its name', async () => {
+  const pod = { metadata: { name: 'web-0', namespace: 'payments', uid: 'u' }, spec: { nodeName: 'eu-1' } } as Pod;
+  const bundle = (blockHeight: number) => ({ envelope: { payload: btoa(block({ operationType: 'placement.request', blockHeight, receiptId: `at ${blockHeight}` }).statements[0]!) } });
+  const client = { getState: async () => ({ value: { targetNode: 'eu-1', height: 7 }, height: 9 }), receiptsFor: async () => [9, 7, 3].map(bundle) };
+  expect(await new DecisionBook(client as unknown as ChainClient, silentLogger()).of([pod], [], 1)).toMatchObject([{ receiptId: 'at 7' }]);
+});

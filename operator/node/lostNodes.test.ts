@@ -118,6 +118,12 @@ describe('LostNodes', () => {
     nodes.receipt(receipt('node.remove', 'Removed', 'spot-1', undefined, 41));
     expect(nodes.silent(61_000)).toEqual([]);
   });
+  it('takes no node for lost or removed where the ledger has refused that', () => {
+    const nodes = new LostNodes();
+    follow(nodes, block(1_000, 'a'));
+    for (const type of ['node.lost', 'node.remove']) expect(nodes.receipt(receipt(type, 'NotPermitted', 'a'))).toEqual([]);
+    expect([nodes.why('a'), nodes.silent(60_000)]).toEqual([undefined, ['a']]);
+  });
   it('forgets a node that was removed', () => {
     const nodes = new LostNodes();
     follow(nodes, block(1_000, 'a'));

@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { nodeCommit, nodeReport } from '../../chain/ledger/testing/samplePayloads.js';
 import { TestChain } from '../../chain/ledger/testing/testChain.js';
 import { keyOf, testGenesis } from '../../chain/ledger/testing/testGenesis.js';
@@ -45,6 +45,24 @@ describe('a committed node', () => {
     const { pass, known } = reconciling({ patch: ({ metadata: { uid, labels: added } }) => Promise.resolve({ ...NODE, metadata: { ...NODE.metadata, uid, labels: { disk: 'ssd', ...added } } }) });
     expect(await pass()).toMatchObject({ receiptId: expect.any(String) as string });
     expect(known().labels).toMatchObject({ disk: 'ssd', 'node/enc.metanode.io/region': 'EU' });
+  });
+
+  it('is labelled by its uid: another may have its name by then', async () => {
+    const patch = vi.fn<Patch>().mockResolvedValue(MEASURED);
+    await reconciling({ patch }).pass();
+    expect(patch.mock.calls).toMatchObject([[{ metadata: { uid: 'u' } }]]);
+  });
+
+  it('has a receipt of the pass that reported it', async () => {
+    const { pass, ledger } = reconciling({});
+    await pass();
+    expect(new MemoryChain(ledger).statements().slice(-2)).toMatchObject(['node.report', 'reconcile.report'].map((operationType) => ({ operationType, outcome: 'applied', object: { name: 'eu-1' } })));
+  });
+
+  it('has none where the ledger refuses the report, and the pass says why', async () => {
+    const send = vi.fn().mockResolvedValue({ outcome: 'refused', code: 'UnknownNode', reason: 'it was removed' });
+    await expect(reconciling({ chain: { send } }).pass()).rejects.toMatchObject({ code: 'UnknownNode', message: 'it was removed' });
+    expect(send).toHaveBeenCalledTimes(1);
   });
 
   it('is reported also where nobody may label it, and the pass says so', async () => {

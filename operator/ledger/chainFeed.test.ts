@@ -1,0 +1,20 @@
+// Blocks that come while the ledger is first read are neither lost nor overwritten by what is read.
+import { expect, it } from 'vitest';
+import { TestChain } from '../../chain/ledger/testing/testChain.js';
+import { MemoryChain } from '../testing/memoryChain.js';
+import { silentLogger } from '../testing/silentLogger.js';
+import { ChainFeed } from './chainFeed.js';
+
+it('tells of blocks that came during the first reading when that is done, and of later ones at once', async () => {
+  const client = new MemoryChain(new TestChain());
+  const feed = new ChainFeed(client, silentLogger());
+  const [{ height }, heard] = [client.head(), [] as (number | string)[]];
+  feed.onBlock(({ header }) => heard.push(header.height - height));
+  await feed.start(async () => {
+    client.commit();
+    client.commit();
+    heard.push('read');
+  });
+  client.commit();
+  expect(heard).toEqual(['read', 1, 2, 3]);
+});
