@@ -93,6 +93,7 @@ describe('plan', () => {
     ['of an earlier generation that has had no pod', '0', {}, [], 'delete'],
     ['that has one', '0', {}, [ready], 'apply'],
     ['that had one', '0', { failed: 1 }, [], 'apply'],
+    ['that had one which succeeded', '0', { succeeded: 1 }, [], 'apply'],
     ['of this generation', '1', {}, [], 'apply'],
   ])('a Job %s', (_, generation, status, pods, step) => {
     const one = seen({ kind: 'Job', child: 'drifted', pods });
@@ -118,6 +119,7 @@ describe('plan', () => {
       { kind: 'Job', child: 'ours', state: 'Pending', conditions: [{ type: 'Failed', status: 'True', reason: 'BackoffLimitExceeded' }] },
       ['workload.transition'],
     ],
+    ['a Job that has not failed', { kind: 'Job', child: 'ours', state: 'Running', conditions: [{ type: 'Failed', status: 'False' }] }, []],
     ['a Job that has ended on the ledger', { kind: 'Job', child: 'ours', state: 'Completed', conditions: done }, []],
     ['one that has ended, and was tidied away', { kind: 'Job', state: 'Completed' }, []],
     ['one that was tidied away before the ledger heard of its end', { kind: 'Job', state: 'Running', conditions: [{ type: 'Complete', status: 'True' }] }, ['workload.transition']],
@@ -164,6 +166,11 @@ describe('wantedChild', () => {
       },
     });
   });
+  it('lets no template give its pods another classification or scheduler', () => {
+    const { object } = seen({});
+    object.spec.template = { metadata: { labels: { [LABELS.dataClassification]: 'Public' } }, spec: { ...object.spec.template.spec, schedulerName: 'default-scheduler' } };
+    expect(wantedChild(object).spec['template']).toMatchObject({ metadata: { labels: { [LABELS.dataClassification]: 'Restricted' } }, spec: { schedulerName: 'enc-scheduler' } });
+  });
   it('makes a Job whose pods do not restart for ever', () => {
     const { object } = seen({ kind: 'Job' });
     object.spec.replicas = 3;
@@ -190,6 +197,7 @@ describe('AppliedChildren', () => {
     applied.remember(object, child);
     expect(applied.has(object, child)).toBe(true);
     expect(applied.has(object, { metadata: { ...child.metadata, generation: 5 } })).toBe(false);
+    expect(applied.has(object, { metadata: { ...child.metadata, uid: 'made anew' } })).toBe(false);
     expect(applied.has({ ...object, metadata: { ...object.metadata, generation: 2 } }, child)).toBe(false);
   });
 });
@@ -283,4 +291,10 @@ it('does not make the Job of one that has ended again for an offset of its gener
   const one = seen({ kind: 'Job', state: 'Completed' });
   one.object.metadata.annotations = { [GENERATION_OFFSET]: '1' };
   expect(plan({ ...one, registration: registrationOf(one.object) }).steps).toMatchObject([{ type: 'workload.put', payload: { generation: 2 } }]);
+});
+
+it('makes its Job though that of a former Workload of its name has ended', () => {
+  const one = seen({ kind: 'Job', state: 'Completed' });
+  one.record!.uid = 'former';
+  expect(plan(one).steps).toMatchObject([{ type: 'workload.put' }, { do: 'apply' }]);
 });

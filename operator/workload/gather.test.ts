@@ -87,6 +87,16 @@ it('takes no Deployment for its own that was given another controller', () => {
   expect(owners.map((ownerReferences) => isOwnedBy({ metadata: { name: 'w', ownerReferences } }, object))).toEqual([true, true, false]);
 });
 
+it.each([['u', true], ['other', false]])('takes a Deployment of its name whose owner is %s for its own, which goes with it: %s', async (uid, childIsOurs) => {
+  const object = sample('Workload');
+  object.metadata.uid = 'u';
+  const none = { get: () => undefined, byIndex: () => [], whyUnread: () => undefined };
+  const deployments = { ...none, get: () => ({ metadata: { name: object.metadata.name, ownerReferences: [{ uid }] } }) };
+  const client = { getState: async () => ({ value: undefined }), policySet: () => aPolicySet({}) };
+  const sources = { client, namespaces: none, limitRanges: none, deployments, pods: none, decisions: { of: () => [] }, applied: new AppliedChildren(), now: () => 0 } as unknown as WorkloadSources;
+  expect(await gather(sources, object, () => undefined)).toMatchObject({ childIsOurs });
+});
+
 it('takes no Deployment for missing in a namespace where they cannot be read', async () => {
   const sources = { client: { getState: async () => ({}) }, deployments: { whyUnread: () => 'delete the one' } } as unknown as WorkloadSources;
   await expect(gather(sources, sample('Workload'), () => undefined)).rejects.toMatchObject({ code: 'Unreadable', message: 'delete the one' });
