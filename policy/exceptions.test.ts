@@ -39,6 +39,12 @@ describe('a break-glass', () => {
     expect(flowsOf([aTrafficRule('yellow', { light: 'Yellow', destination: { regions: ['US'] } })])).toEqual(['allow', ['Yellow yellow'], []]);
   });
 
+  it.each([[1, 'Yellow'], [2, 'Green']] as const)('is not kept shut by a permission that has expired, under version %i', (protocol, light) => {
+    const lapsed = aTrafficRule('lapsed', { light: 'Yellow', obligations: [{ type: 'expire', parameters: { at: new Date(NOON).toISOString() } }] });
+    const { decision, flows } = evaluate(set(broken(), { protocol, policies: [], rules: [lapsed] }), asks({ pod: { pinnedRegions: ['US'] } }));
+    expect([decision, flows[0]!.light]).toEqual(['allow', light]);
+  });
+
   it('opens a policy that only an ended agreement requires, and one that none in force does', () => {
     const agreements = [anAgreement('former', { requiredPolicies: ['other'] }, 'Terminated'), anAgreement('present', { requiredPolicies: ['third'] })];
     expect(evaluate(set(broken(), { agreements }), asks()).decision).toBe('allow');

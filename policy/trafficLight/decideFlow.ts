@@ -129,7 +129,8 @@ function decidePair(question: Question, pair: Pair): FlowFinding {
     nearly ||= nearlyBy(question, compiled.rule, matching);
     if (!matching.matches) continue;
     const { name, spec } = compiled.rule;
-    if (excepting.from({ kind: 'TrafficRule', name, rule: '', approval: spec.exceptionApproval, permits: spec.light !== 'Red' })) continue;
+    const permits = spec.light !== 'Red' && unkept(question, pair, obligationsOf(name, spec)) === undefined;
+    if (excepting.from({ kind: 'TrafficRule', name, rule: '', approval: spec.exceptionApproval, permits })) continue;
     found.push(decidedBy(compiled, question, pair, matching.error));
     if (!matching.isUnproven) return strictestOf(found);
   }

@@ -28,8 +28,8 @@ export function enforceForNow(state: Overlay, block: BlockContext, record: CaseR
   const upheld = isUpheld(record);
   if (record.remedy === 'RemoveNode') {
     const isNew = protocolAt(state, block.height) >= 2;
-    if (upheld && (isNew ? !isRepeated(record) : !isRemoved(state, record.subject))) removeNow(state, block, record);
-    if (!upheld) takeBack(state, record, isNew ? causeOf(record) : undefined);
+    if (!upheld || isBaseless(state, record)) takeBack(state, record, isNew ? causeOf(record) : undefined);
+    else if (isNew ? !isRepeated(record) : !isRemoved(state, record.subject)) removeNow(state, block, record);
   }
   if (record.remedy === 'AnnulProposal') (upheld ? stayProposal : letProposalGoOn)(state, block, proposalIdOf(record), record.id);
   return record.remedy === 'Compensation' ? holdAward(state, block, record, upheld ? record.decisions.at(-1)!.award : 0) : record;
@@ -116,7 +116,7 @@ export function enforceForGood(state: Overlay, block: BlockContext, record: Case
       if (upheld) annulProposal(state, block, proposalIdOf(record), record.id);
       break;
     case 'RemoveNode':
-      if (upheld && record.subject.startsWith(VALIDATOR) && protocolAt(state, block.height) >= 2)
+      if (upheld && !isBaseless(state, record) && record.subject.startsWith(VALIDATOR) && protocolAt(state, block.height) >= 2)
         schedule(state, { height: block.height + 1 }, LEAVE_DUE, `${record.subject.slice(VALIDATOR.length)}.${record.id}`);
       break;
   }
@@ -126,12 +126,22 @@ export function enforceForGood(state: Overlay, block: BlockContext, record: Case
 /** The case by which the ledger removes who got that penalty. */
 export const breachCaseId = (slashId: string): string => sha256OfJson({ breach: slashId });
 
-/** With the removal that rests on the penalty alone, which no panel has upheld. Of one in version 1 it is not on record who else wants it. */
+/** → {}, of such a case whose penalty was reversed. */
+const reversedKey = (caseId: string): string => `penalty-reversed/${caseId}`;
+
+/** No panel's decision stands, that of the first falling with an appeal; only the ledger's, for a penalty that was reversed. */
+function isBaseless(state: Overlay, { id, decisions }: CaseRecord): boolean {
+  const isByPanel = decisions.some((one) => one.for > 0 && (one.tier !== 1 || one === decisions.at(-1)));
+  return !isByPanel && state.get(reversedKey(id)) !== undefined;
+}
+
+/** With the removal that rests on the penalty alone. Of one in version 1 it is not on record who else wants it. */
 function reverse(state: Overlay, slashId: string): void {
   reverseSlash(state, slashId);
   const removal = state.read<CaseRecord>(stateKeys.case(breachCaseId(slashId)));
   if (!removal || protocolAt(state, removal.height) < 2) return;
-  if (!removal.decisions.some((one) => one.decision === 'Upheld' && one.for > 0)) takeBack(state, removal, causeOf(removal));
+  state.write(reversedKey(removal.id), {});
+  if (isBaseless(state, removal)) takeBack(state, removal, causeOf(removal));
 }
 
 /** Only what this case did; in version 1 also what another wants that found it done. */

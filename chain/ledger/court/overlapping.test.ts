@@ -6,7 +6,7 @@ import type { ProposalContent } from '../../governanceTypes.js';
 import { parametersIn, type Parameters } from '../parameters/parameters.js';
 import { Overlay } from '../state.js';
 import { ARBITRATORS, DAY, GovernedChain, governedGenesis } from '../testing/governedChain.js';
-import { nodeCommit } from '../testing/samplePayloads.js';
+import { exceptionApproval, exceptionPut, nodeCommit, policyPut } from '../testing/samplePayloads.js';
 import { BPI, keyOf } from '../testing/testGenesis.js';
 import { breachCaseId } from './enforcement.js';
 
@@ -151,6 +151,31 @@ describe('the removal of a node', () => {
     expect([chain.case(removal).decisions.at(-1)!.reason, commit('owner-a', 'm')]).toEqual(['no panel could be drawn in time', 'Committed']);
   });
 
+  it.each([['upheld', true], ['dismissed', false]])('ends with it where the first panel has %s it and the second is not found', (_how, upholds) => {
+    const id = penalised('receiptTampering');
+    const [reversal, removal] = [hear(sue({ remedy: 'ReverseSlash', subject: `slash/${id}` }, 'owner-a')), breachCaseId(id)];
+    chain.run('owner-a', 'case.appeal', { caseId: removal, grounds: 'on' });
+    hear(removal, upholds);
+    close(reversal);
+    chain.commit(ARBITRATORS.map((name) => chain.sign(name, 'arbitrator.resign', {})));
+    const appeal = { caseId: removal, grounds: 'on' };
+    expect((upholds ? chain.run('owner-a', 'case.appeal', appeal) : chain.asValidator(0, 'case.appeal', appeal)).code).toBe('Appealed');
+    while (chain.case(removal).state !== 'Closed') chain.pass(DAY / 2);
+    expect([chain.case(removal).decisions.at(-1)!.decision, commit('owner-a', 'm')]).toEqual(['Upheld', 'Committed']);
+  });
+
+  it('bars an owner that was let return only until it has won the next case', () => {
+    commit('owner-a', 'n');
+    const against = () => hear(sue({ remedy: 'RemoveNode', respondent: of('owner-a'), subject: 'node/n' }));
+    close(against());
+    voted({ kind: 'AccountRoles', account: of('owner-a'), roles: ['node-operator'] });
+    const second = against();
+    expect(commit('owner-a', 'm')).toBe('Removed');
+    chain.run('owner-a', 'case.appeal', { caseId: second, grounds: 'on' });
+    hear(second, false);
+    expect([commit('owner-a', 'm'), commit('owner-b', 'n')]).toEqual(['Committed', 'Removed']);
+  });
+
   it('outlasts that penalty where a panel has upheld it', () => {
     const id = penalised('receiptTampering');
     const removal = breachCaseId(id);
@@ -184,4 +209,31 @@ it('an end that overtakes a notice keeps its successor', () => {
   voted({ kind: 'Termination', cause: 'securityBreach' });
   chain.pass(1_000);
   expect(chain.record('termination/state')).toMatchObject({ state: 'Terminated', cause: 'securityBreach', successor });
+});
+
+describe('a penalty', () => {
+  const offend = (owner: string, offence: SlashRecord['offence']): SlashRecord | undefined => chain.penalise({ account: of(owner), subject: 'node/n', offence, evidence: owner });
+
+  it('goes by the stake and the offences of who has the name now, and those of who had it are kept', () => {
+    chain.run('bank', 'stake.bond', { account: of('owner-a'), name: 'x', amount: 500 * BPI });
+    const [ofA, ofB] = ['owner-a', 'owner-b'].map((owner) => offend(owner, 'resourceFraud')!.amount);
+    expect([ofA, ofB]).toEqual([150 * BPI, 100 * BPI]);
+    expect(['owner-a', 'owner-b'].map((owner) => offend(owner, 'resourceFraud'))).toEqual([undefined, undefined]);
+  });
+
+  it('is not taken again of the heir of its key', () => {
+    offend('owner-a', 'resourceFraud');
+    replace('owner-a', 'node-operator');
+    expect(offend('heir', 'resourceFraud')).toBeUndefined();
+  });
+});
+
+it('a key that was replaced approves no exception', () => {
+  const policy = policyPut('small');
+  chain.run('operator', 'policy.put', { ...policy, spec: { ...policy.spec, exceptionApproval } });
+  const targets = [{ kind: 'BisoPolicy' as const, name: 'small', rules: [policy.spec.rules[0]!.name] }];
+  const put = (name: string) => chain.run('operator', 'exception.put', exceptionPut(name, { targets }, ['bank'])).code;
+  expect(put('before')).toBe('Registered');
+  voted({ kind: 'AccountRoles', account: of('heir'), roles: ['party'], replaces: of('bank') });
+  expect(put('after')).toBe('NotApproved');
 });

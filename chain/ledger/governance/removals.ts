@@ -46,13 +46,22 @@ interface Removal {
 export function recordRemoval(state: Overlay, { height }: BlockContext, named: string, { by, owner: answering, sued }: Removal): void {
   const owner = heirOf(state, answering);
   const isNode = named.startsWith('node/') && protocolAt(state, height) >= 2;
-  const subject = isNode && sued ? subjectOf(state, named, owner) : named;
-  const key = governanceKeys.removal(subject);
-  const known = state.read<RemovalRecord>(key);
+  if (!isNode) return addCause(state, { subject: named, by, height });
+  const subject = sued ? subjectOf(state, named, owner) : named;
+  const known = state.read<RemovalRecord>(governanceKeys.removal(subject));
   // A node's subject is the key of its record, which may be gone when another case wants the same.
-  const keyHash = isNode ? (sued?.keyHash ?? state.read<NodeRecord>(subject)?.attested?.keyHash ?? known?.keyHash) : undefined;
-  const marks = { ...(isNode ? { owner } : {}), ...(keyHash === undefined ? {} : { keyHash }) };
-  state.write(key, { subject, by: withCause(known?.by, by), height, ...marks } satisfies RemovalRecord);
+  const keyHash = sued?.keyHash ?? state.read<NodeRecord>(subject)?.attested?.keyHash ?? known?.keyHash;
+  const marks = { owner, ...(keyHash === undefined ? {} : { keyHash }) };
+  // Where its owner was let return, the marks are of this cause alone, and go with it.
+  const hasReturned = subject === named && known !== undefined && known.owner === undefined;
+  if (!hasReturned) return addCause(state, { subject, by, height, ...marks });
+  addCause(state, { subject, by, height });
+  addCause(state, { subject: formerOf(named, owner), by, height, ...marks });
+}
+
+function addCause(state: Overlay, removal: RemovalRecord): void {
+  const key = governanceKeys.removal(removal.subject);
+  state.write(key, { ...removal, by: withCause(state.read<RemovalRecord>(key)?.by, removal.by) } satisfies RemovalRecord);
 }
 
 /** Version 1 wrote no marks, by which a removed node is known under another name. */

@@ -12,7 +12,7 @@ export function honestStakes(state: Overlay, block: BlockContext, offender?: { a
     ...allNodes(state).map(({ operator, name }): [string, string] => [operator, `node/${name}`]),
     ...validatorsInForce(state, block).map(({ ed25519PublicKey: key }): [string, string] => [key, `validator/${key}`]),
   ];
-  const suspects = new Set(subjects.filter(([, subject]) => isSuspect(state, subject, block.timestamp)).map(([account]) => account));
+  const suspects = new Set(subjects.filter(([account, subject]) => isSuspect(state, { subject, account }, block.timestamp)).map(([account]) => account));
   const accounts = [...new Set(subjects.map(([account]) => account))].filter((account) => account !== offender?.account && !suspects.has(account));
   return accounts
     .sort()

@@ -122,7 +122,7 @@ describe('appeal and end', () => {
     appealSlash(world.state, world.block, id, { caseId: 'c', appellant: A });
     reverseSlash(world.state, id);
     expect([stakeOf(A), world.supply.escrow]).toEqual([1_000 * BPI, 0]);
-    expect(isSuspect(world.state, 'node/a-1', world.block.timestamp)).toBe(false);
+    expect(isSuspect(world.state, { subject: 'node/a-1', account: A }, world.block.timestamp)).toBe(false);
     expect(offend('networkAttack')!.amount).toBe(500 * BPI);
   });
 
@@ -132,7 +132,7 @@ describe('appeal and end', () => {
     world.advance(15 * DAY);
     expect(offend('networkAttack')!.id).not.toBe(first.id);
     reverseSlash(world.state, first.id);
-    expect(isSuspect(world.state, 'node/a-1', world.block.timestamp)).toBe(true);
+    expect(isSuspect(world.state, { subject: 'node/a-1', account: A }, world.block.timestamp)).toBe(true);
   });
 
   it.each<[what: string, code: string, act: (id: string) => unknown]>([

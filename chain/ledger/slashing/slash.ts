@@ -39,7 +39,7 @@ function percentOf(parameters: Parameters, offence: Offence): number {
  */
 export function slash(state: Overlay, block: BlockContext, { account, subject, offence, evidence }: OffenceReport): SlashRecord | undefined {
   const { parameters, timestamp, height } = block;
-  const { kinds, taken, base: known } = openWindows(state, subject, timestamp);
+  const { kinds, taken, base: known } = openWindows(state, { subject, account }, timestamp);
   if (kinds.includes(offence)) return undefined;
 
   const left = liableStake(state, account);
@@ -65,7 +65,7 @@ export function slash(state: Overlay, block: BlockContext, { account, subject, o
   };
   seize(state, account, amount);
   state.write(slashKey(id), record);
-  openWindow(state, subject, { offence, timestamp, until: timestamp + parameters.offenceWindowMs, slash: id, amount }, base);
+  openWindow(state, block, record, { until: timestamp + parameters.offenceWindowMs, slash: id, amount }, base);
   schedule(state, { at: appealUntil }, SLASH_DUE, id);
   if (BREACHES.includes(offence) && /^(node|validator)\//.test(subject)) schedule(state, { height: height + 1 }, BREACH_DUE, id);
   return record;
