@@ -21,6 +21,7 @@ const WRITING: Readonly<Record<string, string>> = {
   EEXIST: 'it is there already',
   EROFS: 'its disk is read-only',
   ENOSPC: 'its disk is full',
+  EIO: 'its disk reports an error',
   EDQUOT: "this user's share of the disk is used up",
 };
 

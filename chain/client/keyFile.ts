@@ -55,8 +55,10 @@ export const writeKeyFile = (file: string, key: AccountKey | NodeKey): void => w
 
 /** The kubelet opens all files of a volume to the pod's group (fsGroup) when that is another than before, and the image has no chmod. Written anew, for they may be another user's. Throws ChainError 'BadKeyFile'. */
 export function keepKeysPrivate(folder: string): void {
-  const files = (existsSync(folder) ? readdirSync(folder) : []).filter((name) => name.endsWith('.key')).map((name) => path.join(folder, name));
-  for (const file of files.filter((one) => isOpenToOthers(statSync(one)))) {
+  const files = (existsSync(folder) ? readdirSync(folder) : []).map((name) => path.join(folder, name));
+  // Left by a kill while a key was made: that key under another name, or one that nobody has seen.
+  for (const file of files) if (/\.key\.\d+\.\d+\.tmp$/.test(file)) rmSync(file);
+  for (const file of files.filter((one) => one.endsWith('.key') && isOpenToOthers(statSync(one)))) {
     rmSync(`${file}.new`, { force: true });
     writePrivate(`${file}.new`, readFileSync(file));
     renameSync(`${file}.new`, file);
@@ -72,11 +74,28 @@ function writePrivate(file: string, content: string | Uint8Array): void {
       fchmodSync(descriptor, OWNER_ONLY);
       writeFileSync(descriptor, content);
       fsyncSync(descriptor);
+      syncFolder(path.dirname(file));
+    } catch (cause) {
+      // Or the next try would find it there already.
+      rmSync(file, { force: true });
+      throw cause;
     } finally {
       closeSync(descriptor);
     }
   } catch (cause) {
     throw bad(file, `cannot be written: ${writeFault(cause)}; choose another path`, cause);
+  }
+}
+
+/** Where it can be: not on Windows, nor in a folder that can only be written. */
+function syncFolder(folder: string): void {
+  let descriptor: number | undefined;
+  try {
+    fsyncSync((descriptor = openSync(folder, 'r')));
+  } catch (cause) {
+    if (!['EACCES', 'EPERM', 'EISDIR', 'EINVAL'].includes((cause as NodeJS.ErrnoException).code ?? '')) throw cause;
+  } finally {
+    if (descriptor !== undefined) closeSync(descriptor);
   }
 }
 

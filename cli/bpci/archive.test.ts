@@ -1,5 +1,5 @@
 // A file that is no exported chain, or a damaged one, is refused in one line that names the place.
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { Command } from 'commander';
 import { expect, it, vi } from 'vitest';
@@ -40,12 +40,31 @@ it('replays no file that ends before the block that it names, but one that names
   await expect(replay()).resolves.toBeDefined();
 });
 
-it('exports to the standard output, and nothing else there', async () => {
+async function emptyHome() {
   const home = temporaryDirectory();
   const { genesis } = testChain(1);
   writeFileSync(homeFiles(home).genesis, JSON.stringify(genesis));
   mkdirSync(homeFiles(home).blocks, { recursive: true });
   await (await ChainState.open(homeFiles(home).blocks, genesis)).store.close();
+  return { home, genesis };
+}
+
+it('exports again where an export was killed, but not over one that is whole', async () => {
+  const [{ home, genesis }, folder] = [await emptyHome(), temporaryDirectory()];
+  const out = path.join(folder, 'chain.jsonl');
+  const exported = () => {
+    const program = new Command();
+    addArchiveCommands(program, () => undefined);
+    return program.parseAsync(['export', '--home', home, '--out', out], { from: 'user' });
+  };
+  writeFileSync(`${out}.unfinished`, '{"gene');
+  await exported();
+  await expect(exported()).rejects.toThrow('it is there already');
+  expect([readdirSync(folder), JSON.parse(readFileSync(out, 'utf8'))]).toEqual([['chain.jsonl'], { genesis, height: 0 }]);
+});
+
+it('exports to the standard output, and nothing else there', async () => {
+  const { home, genesis } = await emptyHome();
   const written: string[] = [];
   const stdout = vi.spyOn(process.stdout, 'write').mockImplementation((text) => written.push(String(text)) > 0);
   const program = new Command();

@@ -1,6 +1,7 @@
 // bpci export and bpci replay: the chain as a file of JSON lines, and its independent re-execution.
-import { createReadStream, createWriteStream, existsSync, rmSync, type WriteStream } from 'node:fs';
+import { createReadStream, createWriteStream, existsSync } from 'node:fs';
 import { once } from 'node:events';
+import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { pipeline } from 'node:stream/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -11,6 +12,7 @@ import { homeFiles, loadGenesis } from '../../chain/node/config.js';
 import { replayChain } from '../../chain/node/replayChain.js';
 import { NodeError } from '../../chain/node/nodeError.js';
 import { BlockStore } from '../../chain/node/storage/blockStore.js';
+import { disk, syncDirectory, syncPath } from '../../chain/node/storage/durableFile.js';
 import { genesisHash, validateGenesis } from '../../chain/ledger/genesis.js';
 import type { FinalisedBlock, Genesis } from '../../chain/types.js';
 import { ShapeError } from '../../receipts/shape.js';
@@ -85,6 +87,7 @@ async function* blocksOf(store: BlockStore, last: number): AsyncIterable<Finalis
   for (let at = 1; at <= last; at++) {
     if (at % BLOCKS_IN_ONE_READ === 0) await sleep(1);
     const block = store.block(at);
+    if (!block && at < store.bodiesFrom) throw new CliError(`block ${at} was dropped while the chain was read (--retain-blocks); nothing is wrong with the store, but it is no whole chain any more: name the home of an archive node`, 1);
     if (!block) throw new CliError(`block ${at} is missing from the store; move the store away and let the validator fetch it anew`, 1);
     yield block;
   }
@@ -93,8 +96,6 @@ async function* blocksOf(store: BlockStore, last: number): AsyncIterable<Finalis
 async function exportChain({ home, out, to }: { home: string; out: string; to?: number }): Promise<string> {
   const { genesis, blocks, height: top } = await openHome(home);
   if (to !== undefined && to > top) throw new CliError(`--to ${to}: the last final block is ${top}`);
-  const isFile = out !== STANDARD_OUTPUT;
-  const target = isFile ? await newFile(out) : process.stdout;
   const last = to ?? top;
   async function* lines(): AsyncIterable<string> {
     // The height tells a whole file from what a kill or a broken pipe has left.
@@ -105,18 +106,29 @@ async function exportChain({ home, out, to }: { home: string; out: string; to?: 
     }
   }
   try {
-    await pipeline(lines, target, { end: isFile });
+    await (out === STANDARD_OUTPUT ? pipeline(lines, process.stdout, { end: false }) : writeWhole(out, lines));
   } catch (cause) {
-    if (isFile) rmSync(out, { force: true });
     throw cause instanceof CliError || cause instanceof NodeError ? cause : new CliError(`--out ${out}: ${writeFault(cause)}`, 2, { cause });
   }
   return `${last} blocks of chain "${genesis.chainId}" written to ${out}`;
 }
 
-async function newFile(out: string): Promise<WriteStream> {
-  const file = createWriteStream(out, { flags: 'wx' });
-  await once(file, 'open').catch((cause: unknown) => Promise.reject(new CliError(`--out ${out}: ${writeFault(cause)}; name a file that can be made`, 2, { cause })));
-  return file;
+/** It has its name when it is whole and durable; what a killed export has left is replaced. */
+async function writeWhole(out: string, lines: () => AsyncIterable<string>): Promise<void> {
+  const cannot = (why: string, cause?: unknown) => new CliError(`--out ${out}: ${why}; name a file that can be made`, 2, { cause });
+  if (existsSync(out)) throw cannot('it is there already');
+  const unfinished = `${out}.unfinished`;
+  await disk.remove(unfinished).catch(() => undefined);
+  const file = createWriteStream(unfinished, { flags: 'wx' });
+  await once(file, 'open').catch((cause: unknown) => Promise.reject(cannot(writeFault(cause), cause)));
+  try {
+    await pipeline(lines, file);
+    await syncPath(disk, unfinished);
+    await disk.rename(unfinished, out);
+    await syncDirectory(disk, path.dirname(out));
+  } finally {
+    await disk.remove(unfinished);
+  }
 }
 
 async function openFile(file: string): Promise<Chain> {

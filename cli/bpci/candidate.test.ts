@@ -1,5 +1,5 @@
 // A candidate's home, and what its holder says of itself later on: the same as was written when the home was made.
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -24,6 +24,13 @@ describe('a candidate', () => {
     await makeCandidate({ from: at('network/genesis.json'), ...made });
     expect(loadNodeConfig(at('elsewhere'))).toMatchObject({ name: 'partner', peer: { host: '0.0.0.0', port: 21_304 }, peers: [] });
     await expect(makeCandidate({ ...made, from: at('nowhere'), home: at('third'), out: at('third.json') })).rejects.toThrow(/nowhere/);
+  });
+  it('is made on a new volume, and its home stays where its file cannot be written', async () => {
+    mkdirSync(at('volume/lost+found'), { recursive: true });
+    const made = { from: at('network/genesis.json'), home: at('volume'), name: 'late', peerAddress: PEER, apiPort: 21_001, metricsPort: 21_101 };
+    await expect(makeCandidate({ ...made, out: '/proc/none/late.json' })).rejects.toThrow(`the home is whole, and "bpci validators introduce --home ${at('volume')}`);
+    await expect(makeCandidate({ ...made, out: at('late.json') })).rejects.toThrow('holds a home already');
+    expect(introduction(at('volume'), PEER)).toMatchObject({ address: 'late' });
   });
   it('at an address of IPv6 listens there, as a founder does', async () => {
     const peerAddress = { host: '2001:db8::1', port: 21_304 };

@@ -1,8 +1,9 @@
 // The home of a node that is no member of the set: it follows, and may join; and the file that says who it is.
-import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { hostAndPort, wildcardFor } from '../../api/listen.js';
 import { reasonOf } from '../../api/reasonOf.js';
+import { writeFault } from '../../api/textFile.js';
 import { OBJECT_NAME } from '../../api/validate/labelSyntax.js';
 import { homeFiles, loadGenesis, type NodeFile } from '../../chain/node/config.js';
 import { createFile, disk, makeDirectory } from '../../chain/node/storage/durableFile.js';
@@ -10,6 +11,7 @@ import { loadValidatorKeys } from '../../chain/client/keyFile.js';
 import { generateValidatorKeys, validatorOf } from '../../chain/node/validatorKeys.js';
 import type { Genesis, NewValidator } from '../../chain/types.js';
 import { CliError } from './cliError.js';
+import { fillDirectory } from './fillDirectory.js';
 import type { HostPort } from './flags.js';
 import { jsonBytes } from './jsonFile.js';
 import { writeHome } from './network.js';
@@ -27,7 +29,6 @@ export interface CandidateFlags {
 
 export async function makeCandidate({ from, home, name, peerAddress, apiPort, metricsPort, out }: CandidateFlags): Promise<string> {
   if (!OBJECT_NAME.test(name)) throw new CliError(`--name ${name}: expected lower-case letters, digits, "-" and "."`);
-  if (existsSync(home) && readdirSync(home).length > 0) throw new CliError(`--home ${home}: the directory is not empty; nothing was overwritten, name another one`);
   if (existsSync(out)) throw new CliError(`--out ${out}: the file is there already; nothing was overwritten, name another one`);
   const { genesis, ...like } = networkOf(from, wildcardFor(peerAddress.host));
   const keys = generateValidatorKeys();
@@ -39,9 +40,13 @@ export async function makeCandidate({ from, home, name, peerAddress, apiPort, me
     peer: { host: like.peer.host === '0.0.0.0' ? wildcardFor(peerAddress.host) : like.peer.host, port: peerAddress.port },
     name,
   };
-  await writeHome(home, keys, genesis, node);
-  await makeDirectory(disk, path.dirname(path.resolve(out)));
-  await createFile(disk, out, jsonBytes(candidate), 0o644);
+  await fillDirectory({ directory: home, flag: '--home', what: 'home' }, (folder) => writeHome(folder, keys, genesis, node));
+  try {
+    await makeDirectory(disk, path.dirname(path.resolve(out)));
+    await createFile(disk, out, jsonBytes(candidate), 0o644);
+  } catch (cause) {
+    throw new CliError(`--out ${out}: ${writeFault(cause)}; the home is whole, and "bpci validators introduce --home ${home} --peer-address ${candidate.endpoint}" prints what belongs in that file`, 2, { cause });
+  }
   return facts([
     ['name', name],
     ['account', candidate.ed25519PublicKey],

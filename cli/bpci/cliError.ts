@@ -25,7 +25,7 @@ export function endingOf(error: unknown): { exitCode: number; line: string } {
   if (error instanceof InvalidArgumentError || (error instanceof ChainError && error.code === 'BadKeyFile')) return { exitCode: 2, line: message };
   // A file or folder that was named, and that nobody looked at before.
   if (error instanceof Error && 'syscall' in error && 'path' in error) return { exitCode: 2, line: `${String(error.path)}: ${writeFault(error)}` };
-  if (error instanceof Error && 'code' in error && (error.code === 'ENOSPC' || error.code === 'EDQUOT')) return { exitCode: 1, line: `a file could not be written: ${writeFault(error)}` };
+  if (error instanceof Error && 'code' in error && ['ENOSPC', 'EDQUOT', 'EIO'].includes(String(error.code))) return { exitCode: 1, line: `a file could not be written: ${writeFault(error)}` };
   return { exitCode: 1, line: `${message}${placeOf(error)}; this is a fault of the program, please report it` };
 }
 

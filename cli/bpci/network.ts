@@ -1,17 +1,16 @@
 // A new network on disk: keys, the signed genesis document and one home directory for each validator; made whole or not at all.
-import { existsSync, readdirSync, rmSync } from 'node:fs';
-import { rename } from 'node:fs/promises';
 import path from 'node:path';
 import { MICRO_PER_BPI as BPI } from '../../api/amounts.js';
 import { hostAndPort, wildcardFor } from '../../api/listen.js';
 import { generateEd25519 } from '../../crypto/ed25519.js';
 import { validateGenesis } from '../../chain/ledger/genesis.js';
 import { homeFiles, loadGenesis, loadNodeFile, type NodeFile } from '../../chain/node/config.js';
-import { createFile, disk, makeDirectory, replaceFile, syncDirectory } from '../../chain/node/storage/durableFile.js';
+import { createFile, disk, makeDirectory, replaceFile } from '../../chain/node/storage/durableFile.js';
 import type { ValidatorKeys } from '../../chain/client/keyFile.js';
 import { encodeKeyFile, generateValidatorKeys, validatorOf } from '../../chain/node/validatorKeys.js';
 import type { Genesis } from '../../chain/types.js';
 import { CliError } from './cliError.js';
+import { fillDirectory } from './fillDirectory.js';
 import type { AccountFlag, HostPort } from './flags.js';
 import { jsonBytes } from './jsonFile.js';
 import { newGenesis } from './newGenesis.js';
@@ -89,47 +88,18 @@ function mustDiffer(ofOneMachine: [what: string, port: number][]): void {
 export const homeOf = (dataDir: string, index: number): string => path.join(dataDir, `validator-${index}`);
 export const genesisFile = (dataDir: string): string => path.join(dataDir, 'genesis.json');
 
-/** Writes everything beside the directory, or into it if it is there, and renames it at the end. Throws CliError when the directory holds something. */
+/** Throws CliError when the directory holds something. */
 export async function createNetwork(network: NewNetwork): Promise<Genesis> {
   const { dataDir, validators, ports, peers } = network;
   if (peers.length === 0) mustNotCollide(ports, validators);
   for (const peer of peers) mustDiffer([['--api-port', ports.api], ['--metrics-port', ports.metrics], [`the port of --peer ${hostAndPort(peer)}`, peer.port]]);
-  const isThere = existsSync(dataDir);
-  if (isThere) mustBeEmpty(dataDir);
-  const parent = path.dirname(path.resolve(dataDir));
-  const temporary = isThere ? path.join(dataDir, `.${process.pid}.tmp`) : path.join(parent, `.${path.basename(dataDir)}.${process.pid}.tmp`);
-  await makeDirectory(disk, path.join(temporary, 'keys')).catch((cause: unknown) => {
-    throw new CliError(`--data-dir ${dataDir}: no folder can be made there (${(cause as NodeJS.ErrnoException).code}); name another one, or let this user write there`, 2, { cause });
-  });
-  try {
+  return fillDirectory({ directory: dataDir, flag: '--data-dir', what: 'network' }, async (folder) => {
+    await makeDirectory(disk, path.join(folder, 'keys'));
     const keys = Array.from({ length: validators }, generateValidatorKeys);
-    const genesis = await writeGenesis(temporary, network, keys);
-    for (const [index, key] of keys.entries()) await writeHome(homeOf(temporary, index), key, genesis, nodeFile(network, index));
-    if (isThere) await moveInto(dataDir, temporary);
-    else await rename(temporary, dataDir);
-    await syncDirectory(disk, isThere ? dataDir : parent);
+    const genesis = await writeGenesis(folder, network, keys);
+    for (const [index, key] of keys.entries()) await writeHome(homeOf(folder, index), key, genesis, nodeFile(network, index));
     return genesis;
-  } finally {
-    rmSync(temporary, { recursive: true, force: true });
-  }
-}
-
-function mustBeEmpty(dataDir: string): void {
-  // A new volume has a folder of its file system's own.
-  const names = readdirSync(dataDir).filter((name) => name !== 'lost+found');
-  if (names.length === 0) return;
-  const at = `--data-dir ${dataDir}: the directory`;
-  if (existsSync(genesisFile(dataDir))) throw new CliError(`${at} holds a network already; nothing was overwritten, name another one`);
-  const unfinished = names.find((name) => /^\.\d+\.tmp$/.test(name));
-  if (unfinished) throw new CliError(`${at} holds ${unfinished}, a network that was begun and not finished; empty the directory if no other bpci is writing it, or name another one`);
-  throw new CliError(`${at} is not empty and holds no network; nothing was overwritten, name another one`);
-}
-
-/** Nothing can take the place of a volume or of the working directory. The genesis comes last: without it there is no network. */
-async function moveInto(dataDir: string, temporary: string): Promise<void> {
-  const genesis = path.basename(genesisFile(dataDir));
-  const names = readdirSync(temporary).filter((name) => name !== genesis);
-  for (const name of [...names, genesis]) await rename(path.join(temporary, name), path.join(dataDir, name));
+  });
 }
 
 async function writeGenesis(directory: string, network: NewNetwork, keys: ValidatorKeys[]): Promise<Genesis> {

@@ -21,6 +21,7 @@ import { corruptStore, markOpened, markOpening, mustHaveAccess, mustHaveRoom, re
 
 const STORE_VERSION = 1;
 const WAIT_FOR_REASON_MS = 1_000;
+const READERS_CHECKED_EVERY = 16;
 
 export interface StoredHeader {
   header: BlockHeader;
@@ -311,6 +312,8 @@ export class BlockStore {
     const facts = [...executed, ...statements.slice(executed.length).map(predicateIn)];
     const history = known?.history ?? this.#historyOf(statements, header.height);
     const first = this.log.head.logSize;
+    // An export that was killed has left its read open, and no page is used again until that is seen.
+    if (header.height % READERS_CHECKED_EVERY === 0) this.#root.readerCheck();
     await this.#write(() => {
       void this.#headers.put(header.height, { header, certificate });
       void this.#transactions.put(header.height, transactions);

@@ -1,7 +1,7 @@
 // The ceremony's rules: whose identity is believed, which genesis comes of them, and which genesis a member takes.
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { chmodSync, copyFileSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -47,8 +47,8 @@ beforeAll(async () => {
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 /** A validator's API that gives this answer to everything. */
-async function answering(answer: (path?: string) => unknown): Promise<{ port: number; close: () => void }> {
-  const server = createServer(({ url }, response) => response.end(JSON.stringify(answer(url))));
+async function answering(answer: (path?: string, host?: string) => unknown): Promise<{ port: number; close: () => void }> {
+  const server = createServer(({ url, headers }, response) => response.end(JSON.stringify(answer(url, headers.host))));
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   const close = () => {
     server.closeAllConnections();
@@ -106,6 +106,17 @@ describe('the genesis', () => {
     await expect(ceremony).rejects.toThrow(/was left by v-0, v-1, v-2, operator-0/);
     expect(published).toEqual([]);
     close();
+  });
+
+  it('has the key that a member shows when the last has come, not that of a volume which it has lost since', async () => {
+    const [lost, present] = [generateEd25519(), generateEd25519()];
+    const [ofAccount, ofValidator] = [[lost, present].map((key) => accountIdentity(CHAIN, 'operator-0', key)), [null, identities.get('v-0')]];
+    const { port, close } = await answering((_, host) => (host!.startsWith('localhost') ? ofAccount : ofValidator).shift());
+    const here = { ...settings, ports: { ...settings.ports, api: 1, ceremony: port }, validators: [{ name: 'v-0', host: '127.0.0.1' }], accounts: [{ ...settings.accounts[0]!, host: 'localhost' }] };
+    const published: unknown[] = [];
+    const api = { get: () => Promise.resolve({ metadata: { resourceVersion: '1' } }), patch: (...patch: unknown[]) => Promise.resolve(published.push(patch)) } as unknown as KubeApi;
+    await conduct({ settings: here, api, place: { namespace: 'enc', name: 'genesis' }, print: () => undefined, timeoutMs: 10_000 }).finally(close);
+    expect([lost, present].map(({ publicKey }) => JSON.stringify(published).includes(publicKey))).toEqual([false, true]);
   });
 
   it('of kept volumes is published again only under the values that it began with', async () => {
@@ -177,8 +188,9 @@ describe('a member', () => {
     const set = genesis.validatorSet;
     const blsKeys = set.validators.map(({ address }) => loadValidatorKeys(homeFiles(path.join(folder, address)).key).bls.privateKey);
     const step = testStep({ set, blsKeys, ed25519Keys: [] }, { ...set, validators: [{ ...set.validators[0]!, address: 'v-7' }] }, { chainId: CHAIN });
-    let steps = [{ ...step, set: { ...set, validators: [{ ...set.validators[0]!, address: 'v-8' }] } }];
-    const { port, close } = await answering(() => ({ value, steps }));
+    let steps: (typeof step)[] = [];
+    const lies = [[{ ...step, set: { ...set, validators: [{ ...set.validators[0]!, address: 'v-8' }] } }]];
+    const { port, close } = await answering(() => ({ value, steps: lies.pop() ?? steps }));
     const here = { ...settings, ports: { ...settings.ports, api: port }, validators: settings.validators.map(({ name }) => ({ name, host: '127.0.0.1' })) };
     expect(await (await openHome(path.join(folder, 'newcomer'), 'validator', 'v-8', here)).accept(genesis)).toMatch(/^v-8 is not in the genesis/);
     steps = [step];
@@ -213,10 +225,12 @@ describe('a member', () => {
     expect(loadNodeConfig(path.join(folder, 'v-1')).peers).toHaveLength(3);
   });
 
-  it('that is new follows the chain under its own name', async () => {
+  it('that is new follows the chain under its own name, once a validator has said that this is free', async () => {
     const genesis = assembleGenesis(settings, identities, generateEd25519());
-    const late = await openHome(path.join(folder, 'v-3'), 'validator', 'v-3', settings);
-    expect(await late.accept(genesis)).toMatch(/follows the chain/);
+    const { port, close } = await answering(() => ({ steps: [] }));
+    const late = (api: number) => openHome(path.join(folder, 'v-3'), 'validator', 'v-3', { ...settings, ports: { ...settings.ports, api }, validators: [{ name: 'v-0', host: '127.0.0.1' }] });
+    await expect((await late(1)).accept(genesis)).rejects.toThrow('no validator answers whether another key has the name v-3');
+    expect(await (await late(port)).accept(genesis).finally(close)).toMatch(/follows the chain/);
     expect(loadNodeConfig(path.join(folder, 'v-3')).name).toBe('v-3');
   });
 });
@@ -254,6 +268,9 @@ it('keeps the keys of a restored volume, and makes them private again', async ()
   const files = ['account.key', 'node-keys/eu-1.key'].map((name) => path.join(home, name));
   writeFileSync(files[1]!, 'of a node');
   for (const file of files) chmodSync(file, 0o660);
+  const leftByKill = path.join(home, 'account.key.1.0.tmp');
+  copyFileSync(files[0]!, leftByKill);
   expect((await openHome(home, 'account', 'operator-0', settings)).identity).toEqual(identity);
   expect([...files.map((file) => statSync(file).mode & 0o777), readFileSync(files[1]!, 'utf8')]).toEqual([0o600, 0o600, 'of a node']);
+  expect(existsSync(leftByKill)).toBe(false);
 });

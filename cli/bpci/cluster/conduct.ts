@@ -28,13 +28,14 @@ export interface ConductOptions {
 export async function conduct({ settings, api, place, print, timeoutMs }: ConductOptions): Promise<void> {
   const published = await publishedGenesis(api, place, settings.chainId);
   if (published) return print(`the genesis ${genesisHash(published)} of chain ${settings.chainId} is published already`);
-  const identities = new Map<string, PublicIdentity>();
   const deadline = Date.now() + timeoutMs;
   let said = '';
   for (;;) {
     const existing = await existingGenesis(settings);
     if (existing) checkValues(existing, settings);
-    const missing = existing ? [] : await collect(settings, identities, print);
+    // All anew: who has lost its volume since it was asked has another key, and a genesis cannot be changed.
+    const identities = existing ? new Map<string, PublicIdentity>() : await collect(settings, print);
+    const missing = existing ? [] : missingMembers(settings, identities);
     if (missing.length === 0) {
       const genesis = existing ?? assembleGenesis(settings, identities, generateEd25519());
       const hash = await publishGenesis(api, place, genesis);
@@ -46,12 +47,12 @@ export async function conduct({ settings, api, place, print, timeoutMs }: Conduc
   }
 }
 
-/** Asks those who have not shown themselves yet; returns who is still missing. */
-async function collect(settings: ClusterSettings, identities: Map<string, PublicIdentity>, print: (line: string) => void): Promise<string[]> {
-  const missing = missingMembers(settings, identities);
+/** Of those who show one now. */
+async function collect(settings: ClusterSettings, print: (line: string) => void): Promise<Map<string, PublicIdentity>> {
+  const identities = new Map<string, PublicIdentity>();
   const hosts = new Map([...settings.validators, ...settings.accounts].map(({ name, host }) => [name, host]));
   await Promise.all(
-    missing.map(async (name) => {
+    missingMembers(settings, identities).map(async (name) => {
       const answer = await ask(`http://${hosts.get(name)}:${settings.ports.ceremony}`, IDENTITY_PATH);
       if (answer === undefined) return;
       const identity = readIdentity(answer, settings.chainId, name);
@@ -59,7 +60,7 @@ async function collect(settings: ClusterSettings, identities: Map<string, Public
       else identities.set(name, identity);
     }),
   );
-  return missingMembers(settings, identities);
+  return identities;
 }
 
 /** The genesis that this cluster's running validators hold: after a reinstallation on kept volumes, the chain goes on. Another party's does not decide here. */

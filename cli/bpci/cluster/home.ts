@@ -65,21 +65,24 @@ async function keysIn<K extends ValidatorKeys | Ed25519KeyPair>(file: string, ma
 async function validatorHome(directory: string, name: string, settings: ClusterSettings): Promise<Member> {
   const files = homeFiles(directory);
   const keys = await keysIn(files.key, generateValidatorKeys, loadValidatorKeys);
+  const own = ({ ed25519PublicKey, blsPublicKey }: { ed25519PublicKey: string; blsPublicKey: string }) =>
+    ed25519PublicKey === keys.ed25519.publicKey && blsPublicKey === keys.bls.publicKey;
+  /** Remembered, for nobody may answer the next time. */
+  const isTakenSince = async (genesis: Genesis, isNew: boolean): Promise<boolean> => {
+    const mark = path.join(directory, NAME_TAKEN);
+    const holder = isNew && !existsSync(mark) ? await memberSince(settings, genesis, name) : undefined;
+    if (holder && !own(holder)) await replaceFile(disk, mark, new Uint8Array(), 0o644);
+    return existsSync(mark);
+  };
   return {
     identity: validatorIdentity(settings.chainId, name, keys),
     accept: async (genesis) => {
-      const own = ({ ed25519PublicKey, blsPublicKey }: { ed25519PublicKey: string; blsPublicKey: string }) =>
-        ed25519PublicKey === keys.ed25519.publicKey && blsPublicKey === keys.bls.publicKey;
       const { validators } = genesis.validatorSet;
       const { publicKey } = keys.ed25519;
       const listed = validators.find(({ address }) => address === name);
       // Once it was let in, it starts without the others.
       const isNew = !existsSync(files.config);
-      const holder = listed ?? (isNew ? await memberSince(settings, genesis, name) : undefined);
-      // Remembered, for nobody may answer the next time.
-      const mark = path.join(directory, NAME_TAKEN);
-      if (holder && !listed && !own(holder)) await replaceFile(disk, mark, new Uint8Array(), 0o644);
-      const isReplaced = listed ? !own(listed) : existsSync(mark);
+      const isReplaced = listed ? !own(listed) : await isTakenSince(genesis, isNew);
       if (isReplaced && isNew && !(await accountSince(settings, publicKey))) {
         throw new CliError(`${listed ? 'the genesis' : 'the validator set'} names another key for ${name} than this volume holds (${publicKey}); restore the volume that held its key before, or have this key taken in as a new validator (docs/operations/lost-keys.md#a-validators-key)`, 1);
       }
@@ -125,11 +128,13 @@ async function accountSince(settings: ClusterSettings, publicKey: string, needed
   return answers.find((account) => account && needed.every((role) => account.roles.includes(role)));
 }
 
-/** Who has this name in the last set that certified steps lead to, if any came after that of the genesis. */
+/** Who has this name in the last set that certified steps lead to, if any came after that of the genesis. Rejects with CliError when nobody answers. */
 async function memberSince(settings: ClusterSettings, { chainId, validatorSet }: Genesis, name: string): Promise<SetStep['set']['validators'][number] | undefined> {
   const proved: Shape<SetStep[]> = (body, at) => new KnownSets(chainId, validatorSet, stepsAnswer(body, at).steps).steps;
-  const answers = await Promise.all(whoAnswers(settings).map(async (url) => (await askMember(url, STEPS_PATH, proved, { most: undefined })) ?? []));
-  return answers.toSorted((a, b) => b.length - a.length)[0]?.at(-1)?.set.validators.find(({ address }) => address === name);
+  const answers = await Promise.all(whoAnswers(settings).map((url) => askMember(url, STEPS_PATH, proved, { most: undefined })));
+  const [longest] = answers.filter((steps) => steps !== undefined).toSorted((a, b) => b.length - a.length);
+  if (!longest) throw new CliError(`no validator answers whether another key has the name ${name}, which is not in the genesis; start it again when one does, as the kubelet will`, 1);
+  return longest.at(-1)?.set.validators.find(({ address }) => address === name);
 }
 
 /** Where the validators of the genesis are reached is the settings' to say, at every start: an address is no identity. One that they leave out has left the set, and nobody dials it. */
