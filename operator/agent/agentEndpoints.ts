@@ -28,9 +28,10 @@ export interface AgentParts {
   /** Where nodes' own agents sign instead: what they offer. */
   offers: Informer<ConfigMap> | undefined;
   isCommitted: (node: string) => boolean;
+  isInCluster: (node: string) => boolean;
 }
 
-export function agentEndpoints({ config, api, client, chain, logger, metrics, keys, offers, isCommitted }: AgentParts): { start(): void; stop(): Promise<void> } {
+export function agentEndpoints({ config, api, client, chain, logger, metrics, keys, offers, isCommitted, isInCluster }: AgentParts): { start(): void; stop(): Promise<void> } {
   const changed = sparingly(() => {
     beats.changed();
     toSign?.queue.add('endpoints');
@@ -51,7 +52,8 @@ export function agentEndpoints({ config, api, client, chain, logger, metrics, ke
     chain,
     logger,
     wanted,
-    onLedger: () => endpointsOnLedger(client, ({ name, operator }) => operator === config.key.publicKey && (offers !== undefined || keys.has(name))),
+    // Also of a node whose key it lacks, if that is not there: its endpoints would keep it on the ledger.
+    onLedger: () => endpointsOnLedger(client, ({ name, operator }) => operator === config.key.publicKey && (offers !== undefined || keys.has(name) || !isInCluster(name))),
     isCommitted,
     sign: offers ? offeredSigner((node) => offers.get(`${config.offers}/${node}`)) : ownSigner(client.chainId, keys),
   });

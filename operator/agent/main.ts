@@ -58,7 +58,7 @@ async function run(config: AgentConfig): Promise<number> {
     for (const name of [...(await reconciler.learn()), ...nodes.list().map(({ metadata }) => metadata.name)]) controller.queue.add(name);
   };
   const heartbeats = new Heartbeats({ api, chain, logger, places: config.nodes, committed: () => [...reconciler.committed], learn });
-  const endpoints = agentEndpoints({ config, api, client, chain, logger, metrics, keys, offers, isCommitted: (name) => reconciler.committed.has(name) });
+  const endpoints = agentEndpoints({ config, api, client, chain, logger, metrics, keys, offers, isCommitted: (name) => reconciler.committed.has(name), isInCluster: (name) => nodes.get(name) !== undefined });
   const begin = async (): Promise<void> => {
     await startWithPatience(() => client.start(), logger, stopping.signal);
     await Promise.all([nodes.start(), offers?.start()]);

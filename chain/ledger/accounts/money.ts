@@ -3,6 +3,7 @@ import { formatAmount } from '../../../api/amounts.js';
 import { stateKeys, type AccountRecord, type SupplyRecord } from '../../types.js';
 import { Refusal } from '../ledgerError.js';
 import type { Overlay } from '../state.js';
+import { heirOf } from './heirOf.js';
 
 /**
  * receipts, scheduling, mesh, storage, consensus: fees collected. rewards: what rewards are paid from when fees do not suffice.
@@ -11,7 +12,7 @@ import type { Overlay } from '../state.js';
 export type Pool = 'receipts' | 'scheduling' | 'mesh' | 'storage' | 'consensus' | 'rewards' | 'insurance';
 export type Purse = { balance: string } | { stake: string } | { pool: Pool } | 'escrow' | 'burned';
 
-/** Throws Refusal 'InsufficientFunds', 'InsufficientStake', 'UnknownAccount', or 'InvalidAmount' for what is no whole number ≥ 0. */
+/** What is due to a key that was replaced goes to its heir. Throws Refusal 'InsufficientFunds', 'InsufficientStake', 'UnknownAccount', or 'InvalidAmount' for what is no whole number ≥ 0. */
 export function move(state: Overlay, from: Purse, to: Purse, amount: number): void {
   if (!Number.isSafeInteger(amount) || amount < 0) throw new Refusal('InvalidAmount', `amount ${amount} is no whole number of µBPI from 0 on`);
   if (amount === 0) return;
@@ -32,7 +33,8 @@ function add(state: Overlay, purse: Purse, amount: number): void {
   state.write(stateKeys.supply, { ...supply, pools: { ...supply.pools, [pool]: enough(`pool ${pool}`, supply.pools[pool] ?? 0, amount) } });
 }
 
-function addTo(state: Overlay, key: string, member: 'balance' | 'stake', amount: number): void {
+function addTo(state: Overlay, named: string, member: 'balance' | 'stake', amount: number): void {
+  const key = amount > 0 ? heirOf(state, named) : named;
   const account = accountOf(state, key);
   const left = account[member] + amount;
   if (left < 0)

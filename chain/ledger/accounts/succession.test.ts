@@ -3,7 +3,9 @@ import { beforeEach, expect, it } from 'vitest';
 import type { CourtPayloads } from '../../courtTypes.js';
 import { ballotCommitment } from '../../courtBallot.js';
 import type { SlashRecord } from '../../economyTypes.js';
+import type { TransactionResult } from '../../types.js';
 import { ARBITRATORS, DAY, GovernedChain, governedGenesis } from '../testing/governedChain.js';
+import { agreementDeploy, agreementSpec } from '../testing/samplePayloads.js';
 import { BPI, keyOf } from '../testing/testGenesis.js';
 
 let chain: GovernedChain;
@@ -23,11 +25,41 @@ it('a bond as arbitrator, which only the lost key could ask for', () => {
   expect(balance - chain.account('fresh').balance).toBeLessThan(BPI);
 });
 
-it('what was set aside for service calls comes free, for another vote to fetch', () => {
+it('what was set aside for service calls comes free, for the new key', () => {
   chain.run('bank', 'mesh.open', { amount: 100 * BPI });
   replace('bank');
+  const { balance } = chain.account('fresh');
   chain.pass(DAY);
-  expect(chain.account('bank').balance).toBeGreaterThanOrEqual(100 * BPI);
+  expect([chain.account('bank').balance, chain.account('fresh').balance - balance]).toEqual([0, 100 * BPI]);
+});
+
+it('what its nodes have earned, and the hour that runs', () => {
+  chain.run('node-operator', 'node.beat', { nodes: ['eu-1'] });
+  const meter = chain.record<object>('meter/node/eu-1');
+  replace('node-operator');
+  expect(chain.record('meter/node/eu-1')).toEqual({ ...meter, account: of('fresh') });
+});
+
+it('all of it, also back to a key that it had before', () => {
+  replace('processor');
+  const { balance } = chain.account('fresh');
+  chain.vote(chain.propose({ kind: 'AccountRoles', account: of('processor'), roles: ['party'], replaces: of('fresh') }).transactionId, [0, 1, 2]);
+  expect([chain.account('processor').balance, chain.account('fresh').balance]).toEqual([balance, 0]);
+});
+
+it.each<[string, () => TransactionResult]>([
+  ['a transfer', () => chain.run('bank', 'account.transfer', { account: of('processor'), amount: BPI })],
+  ['a bond', () => chain.run('bank', 'stake.bond', { account: of('processor'), name: 'x', amount: BPI })],
+  ['a lawsuit', () => chain.run('bank', 'case.open', claim)],
+  ['a role', () => chain.propose({ kind: 'AccountRoles', account: of('processor'), roles: ['party'] })],
+  ['an agreement under another name', () => {
+    const parties = [['bank', 'bank'], ['renamed', 'processor']].map(([name, key]) => ({ name: name!, role: 'party', publicKey: of(key!) }));
+    const spec = agreementSpec({ parties });
+    return chain.run('operator', 'agreement.deploy', agreementDeploy('x', { spec: { ...spec, signatures: spec.signatures!.map((one, i) => ({ ...one, party: parties[i]!.name })) } }));
+  }],
+])('%s for the old key is refused with the new one', (_what, tried) => {
+  replace('processor');
+  expect(tried()).toMatchObject({ code: 'UnknownAccount', reason: expect.stringContaining(`name its new key, ${of('fresh')}`) as string });
 });
 
 it('stake on its way out', () => {
@@ -91,8 +123,7 @@ it('the conflicts that arbitrators have declared with it', () => {
   const caseId = chain.run('bank', 'case.open', claim).transactionId;
   replace('processor');
   expect(chain.draw(caseId)).toEqual([]);
-  chain.run('bank', 'account.transfer', { account: of('processor'), amount: 20 * BPI });
-  expect(chain.draw(chain.run('processor', 'case.open', { ...claim, respondent: of('bank') }).transactionId)).toEqual([]);
+  expect(chain.draw(chain.run('fresh', 'case.open', { ...claim, respondent: of('bank') }).transactionId)).toEqual([]);
 });
 
 it('the namespaces that it pays for', () => {
@@ -106,13 +137,14 @@ it('the namespaces that it pays for', () => {
 });
 
 it('the bond of an arbitrator who sits, when the case is decided without whoever has the old key', () => {
+  // Or it could not even pay for being refused.
+  chain = new GovernedChain(governedGenesis({ protocol: 2, economy: { ...governedGenesis().economy!, parameters: { receiptFee: 0 } } }));
   const [lost, ...others] = ARBITRATORS.slice(0, 3) as [string, ...string[]];
   chain.registerArbitrators([lost, ...others]);
   const caseId = chain.run('bank', 'case.open', claim).transactionId;
   chain.draw(caseId);
   replace(lost);
   const { balance } = chain.account('fresh');
-  chain.run('bank', 'account.transfer', { account: of(lost), amount: BPI });
   const ballot = { upheld: false, award: 0, salt: '0'.repeat(64) };
   const commit = (name: string) => chain.run(name, 'case.commit', { caseId, commitment: ballotCommitment(caseId, 1, of(name), ballot) }).code;
   expect([lost, ...others].map(commit)).toEqual(['NotPermitted', 'Committed', 'Committed']);

@@ -1,6 +1,6 @@
 // A party's name stands for one key, since protocol version 2. Namespaces and policies know parties by name: whoever could sign under another's could agree to anything for it (ADR 3).
 import type { AgreementSpec } from '../../../api/index.js';
-import { heirOf } from '../accounts/heirOf.js';
+import { heirOf, mustNotBeReplaced } from '../accounts/heirOf.js';
 import { Refusal } from '../ledgerError.js';
 import type { BlockContext } from '../operation.js';
 import { currentMembers, specAt } from '../policySet/policySet.js';
@@ -23,7 +23,7 @@ function earlierHolders(state: Overlay, { genesis }: BlockContext, name: string)
 export const partiesNow = (state: Overlay, hash: string): AgreementSpec['parties'] =>
   specAt<AgreementSpec>(state, hash).parties.map((party) => ({ ...party, publicKey: heirOf(state, party.publicKey) }));
 
-/** A name that nobody has had is its key's from now on. Throws Refusal 'NameTaken'. */
+/** A name that nobody has had is its key's from now on. Throws Refusal 'NameTaken', 'UnknownAccount'. */
 export function claimNames(state: Overlay, block: BlockContext, { parties }: AgreementSpec): void {
   if (protocolAt(state, block.height) < 2) return;
   for (const { name, publicKey } of parties) {
@@ -32,6 +32,7 @@ export function claimNames(state: Overlay, block: BlockContext, { parties }: Agr
     const keys = holders.map((holder) => heirOf(state, holder.publicKey));
     if (keys.length > 0 && !keys.includes(publicKey))
       throw new Refusal('NameTaken', `spec.parties: ${name} is the name of key ${keys[0]!} on this chain, not of ${publicKey}; sign with that key, give the party another name, or have the validators replace the key (AccountRoles)`);
+    mustNotBeReplaced(state, 'spec.parties', publicKey);
     if (!record) state.write(partyKey(name), { publicKey } satisfies PartyRecord);
   }
 }

@@ -2,7 +2,7 @@
 import { sha256OfJson } from '../../../crypto/canonicalJson.js';
 import { formatAmount } from '../../../api/amounts.js';
 import type { ArbitratorRecord, CaseRecord } from '../../courtTypes.js';
-import { heirOf } from '../accounts/heirOf.js';
+import { heirOf, isReplaced } from '../accounts/heirOf.js';
 import { accountOf, move } from '../accounts/money.js';
 import { Refusal } from '../ledgerError.js';
 import { accountObject, applied, type BlockContext, type Effect, type Operation, type OperationTable } from '../operation.js';
@@ -62,12 +62,9 @@ function resign({ body: { sender }, state }: Operation<'arbitrator.resign'>): Ef
 }
 
 export function giveBondBack(state: Overlay, { account, bond }: ArbitratorRecord): void {
-  move(state, 'escrow', { balance: heirOf(state, account) }, bond);
+  move(state, 'escrow', { balance: account }, bond);
   state.remove(ARBITRATORS + account);
 }
-
-/** Whoever has a key that was replaced speaks for nobody. */
-export const isReplaced = (state: Overlay, account: string): boolean => heirOf(state, account) !== account;
 
 /** Nobody could ask for its bond. */
 export function retireIfReplaced(state: Overlay, account: string): void {

@@ -2,22 +2,24 @@
 import { formatAmount } from '../../../api/amounts.js';
 import type { AgreementSpec } from '../../../api/index.js';
 import type { AgreementRecord, NodeRecord } from '../../types.js';
+import { agreementHash } from '../../signedMessages.js';
 import { stateKeys } from '../../types.js';
 import { ballotCommitment } from '../../courtBallot.js';
 import type { CaseRecord, PanelMember, Remedy } from '../../courtTypes.js';
+import { isReplaced, mustNotBeReplaced } from '../accounts/heirOf.js';
 import { accountOf, move } from '../accounts/money.js';
 import { partiesNow } from '../agreements/partyNames.js';
 import { endOf } from '../due/due.js';
 import { mustBeAnnullable } from '../governance/annulment.js';
 import { Refusal } from '../ledgerError.js';
 import { applied, type BlockContext, type Effect, type Operation, type OperationTable } from '../operation.js';
-import { findMember } from '../policySet/policySet.js';
+import { findMember, specAt } from '../policySet/policySet.js';
 import { protocolAt } from '../protocol/protocol.js';
 import { accountBehind } from '../rewards/participants.js';
 import { appealSlash, slashOf } from '../slashing/slash.js';
 import { isValidatorInForce } from '../staking/validatorsInForce.js';
 import type { Overlay } from '../state.js';
-import { arbitratorOperations, isReplaced } from './arbitrators.js';
+import { arbitratorOperations } from './arbitrators.js';
 import { CASE_DUE, caseObject, caseOf, countBallots, enter, LAST_TIER, newCase, startReveal, writeCase } from './caseLife.js';
 import { proposalIdOf, slashIdOf } from './enforcement.js';
 import { fileEvidence } from './evidence.js';
@@ -64,6 +66,7 @@ function mustFit(state: Overlay, block: BlockContext, opening: Open['payload'], 
   const { remedy, respondent, subject, amount } = opening;
   if (respondent === claimant) throw new Refusal('InvalidCase', 'respondent is the claimant; nobody has a dispute with itself');
   if (respondent !== NETWORK) accountOf(state, respondent);
+  mustNotBeReplaced(state, 'respondent', respondent);
   const { about, against } = ASKS[remedy];
   if (!subject.startsWith(about)) throw new Refusal('InvalidCase', `subject "${subject}": ${remedy} is about ${about}<id>`);
   if (against !== 'either' && (against === 'network') !== (respondent === NETWORK))
@@ -79,10 +82,10 @@ function mustBeItsOwn(state: Overlay, block: BlockContext, { subject, respondent
 
 const agreementOf = (state: Overlay, subject: string) => state.read<AgreementRecord>(stateKeys.agreement(subject.slice('agreement/'.length)));
 
-/** None when it has ended and was removed. */
+/** None when it has ended and was removed, or another has its name. */
 function partiesOf(state: Overlay, subject: string): AgreementSpec['parties'] {
   const member = findMember(state, 'Agreement', agreementOf(state, subject)?.name ?? '');
-  return member ? partiesNow(state, member.hash) : [];
+  return member && subject === `agreement/${agreementHash(specAt<AgreementSpec>(state, member.hash))}` ? partiesNow(state, member.hash) : [];
 }
 
 const IS_NODE = /^(node|validator)\//;

@@ -98,12 +98,12 @@ export function mustNotBeRemoved(state: Overlay, subject: string): void {
 export function mustBeAnother(state: Overlay, marks: readonly (string | undefined)[]): void {
   const record = removals(state).find(({ owner, keyHash }) => [owner, keyHash].some((mark) => mark !== undefined && marks.includes(mark)));
   if (!record) return;
-  const cure = `appeal there, or propose AccountRoles with node-operator for account ${record.owner}`;
+  const cure = `appeal there, or propose AccountRoles with node-operator for account ${record.owner && heirOf(state, record.owner)}`;
   throw new Refusal('Removed', `${record.subject}, which had this owner or TPM, was removed at height ${record.height} by ${record.by}; ${cure}`);
 }
 
 /** By a vote that lets it operate nodes; what was removed itself stays away. */
 export function letOwnerReturn(state: Overlay, account: string): void {
   for (const { subject, by, height, owner } of removals(state))
-    if (owner === account) state.write(governanceKeys.removal(subject), { subject, by, height } satisfies RemovalRecord);
+    if (owner !== undefined && heirOf(state, owner) === account) state.write(governanceKeys.removal(subject), { subject, by, height } satisfies RemovalRecord);
 }

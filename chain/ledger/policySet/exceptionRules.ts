@@ -2,10 +2,8 @@
 import type { BisoPolicySpec, EncClusterSpec, ExceptionTarget, PolicyExceptionSpec, TrafficRuleSpec } from '../../../api/index.js';
 import { approversOf } from '../../../policy/exceptions.js';
 import { timeFault } from '../../../policy/exceptionTime.js';
-import { heirOf } from '../accounts/heirOf.js';
+import { isReplaced } from '../accounts/heirOf.js';
 import { LedgerError, Refusal } from '../ledgerError.js';
-import type { BlockContext } from '../operation.js';
-import { protocolAt } from '../protocol/protocol.js';
 import type { Overlay } from '../state.js';
 import { findMember, specAt } from './policySet.js';
 
@@ -15,9 +13,9 @@ function mustEndInTime(...asked: Parameters<typeof timeFault>): void {
 }
 
 /** Throws Refusal 'Expired', 'TooLong', 'UnknownTarget' or 'NotApproved'. */
-export function mustBeApproved(state: Overlay, { timestamp, height }: BlockContext, { name, spec }: { name: string; spec: PolicyExceptionSpec }): void {
+export function mustBeApproved(state: Overlay, timestamp: number, { name, spec }: { name: string; spec: PolicyExceptionSpec }): void {
   mustEndInTime(name, spec, timestamp);
-  const replaced = protocolAt(state, height) < 2 ? -1 : spec.approvals.findIndex(({ publicKey }) => heirOf(state, publicKey) !== publicKey);
+  const replaced = spec.approvals.findIndex(({ publicKey }) => isReplaced(state, publicKey));
   if (replaced >= 0) throw new Refusal('NotApproved', `spec.approvals[${replaced}] of PolicyException ${name}: a vote has replaced this key, which approves nothing since; leave it out, and ask another approver`);
   if (spec.breakGlass) return mustBeEmergency(state, timestamp, name, spec, spec.breakGlass.cluster);
   spec.targets.forEach((target, index) => mustBeSignedFor(state, name, spec, target, index));

@@ -30,7 +30,7 @@ interface KindRules<K extends Kind> {
   /** What the spec must satisfy by itself, beyond its schema, under the rules of that version. */
   faults: (spec: ResourceByKind[K]['spec'], name: string, protocol: number) => FieldError[];
   /** Throws Refusal when the change may not be made in this state. */
-  mayPut?: (state: Overlay, payload: Put<K>, existing: PolicySetMember | undefined, block: BlockContext) => void;
+  mayPut?: (state: Overlay, payload: Put<K>, existing: PolicySetMember | undefined, timestamp: number) => void;
   mayRemove?: (state: Overlay, existing: PolicySetMember) => void;
 }
 
@@ -127,7 +127,7 @@ function sameOrStale(existing: PolicySetMember, generation: number, hash: string
 function mustBeAllowed<K extends Kind>(kind: K, { faults, mayPut }: KindRules<K>, { state, block }: { state: Overlay; block: BlockContext }, payload: Put<K>): void {
   const { name, spec } = payload;
   const existing = findMember(state, kind, name);
-  mayPut?.(state, payload, existing, block);
+  mayPut?.(state, payload, existing, block.timestamp);
   const object = { apiVersion: API_VERSION, kind, metadata: { name }, spec } as unknown as ResourceByKind[K];
   const errors = [...validateResource(object), ...faults(spec, name, protocolAt(state, block.height))];
   if (errors.length > 0) throw new Refusal('InvalidSpec', formatFieldErrors(errors));
@@ -152,7 +152,7 @@ function remove(kind: Kind, { mayRemove }: Pick<KindRules<never>, 'mayRemove'>):
 
 const exceptionRules: KindRules<'PolicyException'> = {
   faults: (spec, name) => exceptionSignatureErrors(name, spec),
-  mayPut: (state, payload, _existing, block) => mustBeApproved(state, block, payload),
+  mayPut: (state, payload, _existing, timestamp) => mustBeApproved(state, timestamp, payload),
 };
 
 /** What a vote has put or removed, a vote alone changes (agreement 5.3). */

@@ -7,6 +7,7 @@ import { quorum } from '../../../receipts/quorum.js';
 import { validatorsHash } from '../../../receipts/validatorSet.js';
 import type { ValidatorSet } from '../../../receipts/types.js';
 import { stateKeys, type AccountRecord, type NewValidator, type ValidatorsChange, type ValidatorSetRecord } from '../../types.js';
+import { mustNotBeReplaced } from '../accounts/heirOf.js';
 import { move } from '../accounts/money.js';
 import { takeBackRemoval } from '../governance/removals.js';
 import { mustBeIdentified } from '../identity/identity.js';
@@ -124,6 +125,7 @@ function mustProvePossession(add: readonly NewValidator[]): void {
 const FIRST_FEES = 1_000_000;
 
 function bond({ payload: { account: key, name, amount }, body: { sender }, state, block }: Operation<'stake.bond'>): Effect {
+  mustNotBeReplaced(state, 'account', key);
   const payer = state.read<AccountRecord>(stateKeys.account(sender))!;
   if (payer.balance < amount)
     throw new Refusal('InsufficientFunds', `amount: account ${payer.name} has ${formatAmount(payer.balance)}, ${formatAmount(amount)} cannot be bonded`);
