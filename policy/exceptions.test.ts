@@ -41,8 +41,15 @@ describe('a break-glass', () => {
 
   it.each([[1, 'Yellow'], [2, 'Green']] as const)('is not kept shut by a permission that has expired, under version %i', (protocol, light) => {
     const lapsed = aTrafficRule('lapsed', { light: 'Yellow', obligations: [{ type: 'expire', parameters: { at: new Date(NOON).toISOString() } }] });
-    const { decision, flows } = evaluate(set(broken(), { protocol, policies: [], rules: [lapsed] }), asks({ pod: { pinnedRegions: ['US'] } }));
-    expect([decision, flows[0]!.light]).toEqual(['allow', light]);
+    for (const facts of [asks(), asks({ pod: { pinnedRegions: ['US'] } })]) {
+      const { decision, flows } = evaluate(set(broken(), { protocol, policies: [], rules: [lapsed] }), facts);
+      expect([decision, flows[0]!.light]).toEqual(['allow', light]);
+    }
+  });
+
+  it('stands for no second approval', () => {
+    const rules = [aTrafficRule('four-eyes', { light: 'Yellow', obligations: [{ type: 'second-approval', parameters: {} }] })];
+    expect(evaluate(set(broken(), { protocol: 2, policies: [], rules }), asks({ pod: { pinnedRegions: ['US'] } })).decision).toBe('refuse');
   });
 
   it('opens a policy that only an ended agreement requires, and one that none in force does', () => {

@@ -12,7 +12,7 @@ export interface ExceptableRule {
   /** '' for a TrafficRule. */
   rule: string;
   approval: ExceptionApproval | undefined;
-  /** A TrafficRule that lets it through, which an emergency needs no opening of. */
+  /** A Green or Yellow TrafficRule that has not expired, which an emergency needs no opening of. */
   permits?: boolean;
 }
 /** Says whether a rule is not to be asked, and remembers that it said so. */

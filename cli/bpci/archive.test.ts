@@ -1,5 +1,5 @@
 // A file that is no exported chain, or a damaged one, is refused in one line that names the place.
-import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { Command } from 'commander';
 import { expect, it, vi } from 'vitest';
@@ -49,7 +49,7 @@ async function emptyHome() {
   return { home, genesis };
 }
 
-it('exports again where an export was killed, but not over one that is whole', async () => {
+it('exports neither over an export that is whole, nor over one that may still be written', async () => {
   const [{ home, genesis }, folder] = [await emptyHome(), temporaryDirectory()];
   const out = path.join(folder, 'chain.jsonl');
   const exported = () => {
@@ -58,6 +58,8 @@ it('exports again where an export was killed, but not over one that is whole', a
     return program.parseAsync(['export', '--home', home, '--out', out], { from: 'user' });
   };
   writeFileSync(`${out}.unfinished`, '{"gene');
+  await expect(exported()).rejects.toThrow(`another export is writing ${out}.unfinished, or was killed`);
+  rmSync(`${out}.unfinished`);
   await exported();
   await expect(exported()).rejects.toThrow('it is there already');
   expect([readdirSync(folder), JSON.parse(readFileSync(out, 'utf8'))]).toEqual([['chain.jsonl'], { genesis, height: 0 }]);

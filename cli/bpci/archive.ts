@@ -113,22 +113,23 @@ async function exportChain({ home, out, to }: { home: string; out: string; to?: 
   return `${last} blocks of chain "${genesis.chainId}" written to ${out}`;
 }
 
-/** It has its name when it is whole and durable; what a killed export has left is replaced. */
+/** It has its name when it is whole and durable. */
 async function writeWhole(out: string, lines: () => AsyncIterable<string>): Promise<void> {
   const cannot = (why: string, cause?: unknown) => new CliError(`--out ${out}: ${why}; name a file that can be made`, 2, { cause });
   if (existsSync(out)) throw cannot('it is there already');
   const unfinished = `${out}.unfinished`;
-  await disk.remove(unfinished).catch(() => undefined);
+  if (existsSync(unfinished)) throw new CliError(`--out ${out}: another export is writing ${unfinished}, or was killed; in that case delete it`);
   const file = createWriteStream(unfinished, { flags: 'wx' });
   await once(file, 'open').catch((cause: unknown) => Promise.reject(cannot(writeFault(cause), cause)));
   try {
     await pipeline(lines, file);
     await syncPath(disk, unfinished);
     await disk.rename(unfinished, out);
-    await syncDirectory(disk, path.dirname(out));
-  } finally {
+  } catch (cause) {
     await disk.remove(unfinished);
+    throw cause;
   }
+  await syncDirectory(disk, path.dirname(out));
 }
 
 async function openFile(file: string): Promise<Chain> {

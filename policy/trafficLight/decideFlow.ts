@@ -68,13 +68,22 @@ function byDefault({ data: { classification }, ends: { sourceClearance, destinat
 const obligationsOf = (name: string, spec: TrafficRuleSpec): FlowDecision['obligations'] =>
   (spec.light === 'Yellow' ? spec.obligations : []).map(({ type, parameters }) => ({ type, parameters: parameters ?? {}, rule: name }));
 
+function expiredAt(obligations: FlowDecision['obligations'], time: number): string | undefined {
+  const at = obligations.find(({ type }) => type === 'expire')?.parameters.at;
+  return at !== undefined && Date.parse(at) <= time ? at : undefined;
+}
+
+/** Since protocol version 2, one that has expired permits no more than a Red one. */
+const permits = ({ policies, facts }: Question, { name, spec }: CompiledTrafficRule['rule']): boolean =>
+  spec.light !== 'Red' && (protocolOf(policies.set) < 2 || expiredAt(obligationsOf(name, spec), facts.time) === undefined);
+
 /** What a pod sends is held back by its NetworkPolicy. Nothing but the answer ends a flow that is no pod's, or keeps the pod itself from going abroad; since protocol version 2. */
 function unkept({ policies, facts, isSent }: Question, { source, destination }: Pair, obligations: FlowDecision['obligations']): string | undefined {
   if (protocolOf(policies.set) < 2) return undefined;
   const runsAbroad = !isSent && facts.operation !== 'CONNECT' && source !== destination && facts.pod?.pinnedRegions?.includes(destination) === true;
   if (facts.operation !== FLOW_OPERATION && !runsAbroad) return undefined;
-  const at = obligations.find(({ type }) => type === 'expire')?.parameters.at;
-  if (at !== undefined && Date.parse(at) <= facts.time) return `permitted it until ${at}`;
+  const at = expiredAt(obligations, facts.time);
+  if (at !== undefined) return `permitted it until ${at}`;
   return runsAbroad && obligations.some(({ type }) => type === 'second-approval') ? `asks for a second approval, which nobody gives for a pod to run in ${destination}` : undefined;
 }
 
@@ -129,8 +138,7 @@ function decidePair(question: Question, pair: Pair): FlowFinding {
     nearly ||= nearlyBy(question, compiled.rule, matching);
     if (!matching.matches) continue;
     const { name, spec } = compiled.rule;
-    const permits = spec.light !== 'Red' && unkept(question, pair, obligationsOf(name, spec)) === undefined;
-    if (excepting.from({ kind: 'TrafficRule', name, rule: '', approval: spec.exceptionApproval, permits })) continue;
+    if (excepting.from({ kind: 'TrafficRule', name, rule: '', approval: spec.exceptionApproval, permits: permits(question, compiled.rule) })) continue;
     found.push(decidedBy(compiled, question, pair, matching.error));
     if (!matching.isUnproven) return strictestOf(found);
   }

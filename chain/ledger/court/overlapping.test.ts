@@ -167,8 +167,10 @@ describe('the removal of a node', () => {
   it('bars an owner that was let return only until it has won the next case', () => {
     commit('owner-a', 'n');
     const against = () => hear(sue({ remedy: 'RemoveNode', respondent: of('owner-a'), subject: 'node/n' }));
-    close(against());
-    voted({ kind: 'AccountRoles', account: of('owner-a'), roles: ['node-operator'] });
+    for (let times = 0; times < 2; times++) {
+      close(against());
+      voted({ kind: 'AccountRoles', account: of('owner-a'), roles: ['node-operator'] });
+    }
     const second = against();
     expect(commit('owner-a', 'm')).toBe('Removed');
     chain.run('owner-a', 'case.appeal', { caseId: second, grounds: 'on' });
@@ -219,6 +221,14 @@ describe('a penalty', () => {
     const [ofA, ofB] = ['owner-a', 'owner-b'].map((owner) => offend(owner, 'resourceFraud')!.amount);
     expect([ofA, ofB]).toEqual([150 * BPI, 100 * BPI]);
     expect(['owner-a', 'owner-b'].map((owner) => offend(owner, 'resourceFraud'))).toEqual([undefined, undefined]);
+  });
+
+  it('of version 1 stays with who got it', () => {
+    begin(1);
+    offend('owner-a', 'resourceFraud');
+    voted({ kind: 'SecurityPatch', version: 2, height: 1 });
+    for (let i = 0; i < 2; i++) chain.pass(1_000);
+    expect(['owner-a', 'owner-b'].map((owner) => offend(owner, 'resourceFraud')?.amount)).toEqual([undefined, 100 * BPI]);
   });
 
   it('is not taken again of the heir of its key', () => {

@@ -53,10 +53,10 @@ export function recordRemoval(state: Overlay, { height }: BlockContext, named: s
   const keyHash = sued?.keyHash ?? state.read<NodeRecord>(subject)?.attested?.keyHash ?? known?.keyHash;
   const marks = { owner, ...(keyHash === undefined ? {} : { keyHash }) };
   // Where its owner was let return, the marks are of this cause alone, and go with it.
-  const hasReturned = subject === named && known !== undefined && known.owner === undefined;
+  const hasReturned = known !== undefined && known.owner === undefined;
   if (!hasReturned) return addCause(state, { subject, by, height, ...marks });
   addCause(state, { subject, by, height });
-  addCause(state, { subject: formerOf(named, owner), by, height, ...marks });
+  addCause(state, { subject: `${formerOf(named, owner)}/${by}`, by, height, ...marks });
 }
 
 function addCause(state: Overlay, removal: RemovalRecord): void {

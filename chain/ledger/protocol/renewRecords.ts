@@ -3,6 +3,8 @@ import { renewRemovals } from '../governance/removals.js';
 import type { BlockContext } from '../operation.js';
 import { renewPlaced } from '../placement/placedPods.js';
 import { changeMembers } from '../policySet/policySet.js';
+import { slashOf } from '../slashing/slash.js';
+import { renewLiabilities } from '../slashing/suspicion.js';
 import type { Overlay } from '../state.js';
 import { protocolAt } from './protocol.js';
 
@@ -12,4 +14,5 @@ export function renewRecords(state: Overlay, block: BlockContext): void {
   changeMembers(state, block, (members) => [...members]);
   renewPlaced(state, block);
   renewRemovals(state);
+  renewLiabilities(state, (id) => slashOf(state, id).account);
 }

@@ -20,7 +20,7 @@ interface Liability {
   windows: Partial<Record<Offence, Window>>;
   /** Stake per node when the first of the running windows began, or since then where that is more: the cap of 10.2. */
   base: number;
-  /** Since version 2; without, it is of whoever has the name. */
+  /** Since version 2; in version 1 it is of whoever has the name. */
   account?: string;
 }
 /** With those of other accounts that had the name. */
@@ -64,6 +64,15 @@ export function closeWindow(state: Overlay, subject: string, offence: Offence, s
   if (!own) return;
   const { [offence]: _closed, ...windows } = own.windows;
   write(state, subject, { ...own, windows }, all.filter((one) => one !== own));
+}
+
+/** Version 1 did not write whose they are: `accountOf` a slash tells. */
+export function renewLiabilities(state: Overlay, accountOf: (slash: string) => string): void {
+  for (const [key] of [...state.list(liabilityKey(''))]) {
+    const record = state.read<LiabilityRecord>(key)!;
+    const [last] = OFFENCES.flatMap((kind) => record.windows[kind] ?? []).toSorted((a, b) => b.until - a.until);
+    if (last) state.write(key, { ...record, account: accountOf(last.slash) } satisfies LiabilityRecord);
+  }
 }
 
 /** Whether an offence of it is within its window, ms of block time. */
