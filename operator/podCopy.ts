@@ -41,7 +41,10 @@ const leanStatuses = (statuses: ContainerStatus[]) => statuses.map((one) => only
 const leanConditions = (all: PodCondition[]) => all.flatMap((one) => (CONDITIONS.includes(one.type) ? one : isInfeasible(one) ? only(one, ['type', 'status', 'reason']) : []));
 /** Anybody may add thousands to a pod that runs. */
 const leanOwners = (owners: OwnerReference[]) => owners.filter((owner, at) => (at < MOST_OWNERS || owner.controller) && isSmall(owner));
-const isOwnAnnotation = (key: string) => key.startsWith(`${GROUP}/`) || key.startsWith(`runtime.${GROUP}/`) || key === MIRROR_ANNOTATION;
+/** A ReplicaSet that shrinks deletes the cheapest of its ready pods first. */
+export const DELETION_COST = 'controller.kubernetes.io/pod-deletion-cost';
+const KUBERNETES_ANNOTATIONS = [MIRROR_ANNOTATION, DELETION_COST];
+const isOwnAnnotation = (key: string) => key.startsWith(`${GROUP}/`) || key.startsWith(`runtime.${GROUP}/`) || KUBERNETES_ANNOTATIONS.includes(key);
 
 function orNothing<T>(read: () => T): T | undefined {
   try {
@@ -89,7 +92,7 @@ function heldBy(pod: Pod): ContainerLike {
 export function outlineOf(pod: Pod): PodCopy {
   const small = <T extends object>(all: T, keys: readonly string[]) => having(all, (key, value) => keys.includes(key) && isSmall(value));
   const outline = changed(pod, {
-    metadata: (metadata) => changed(metadata, { labels: (all) => only(all, OWN_LABELS), annotations: (all) => small(all, [MIRROR_ANNOTATION]) }),
+    metadata: (metadata) => changed(metadata, { labels: (all) => only(all, OWN_LABELS), annotations: (all) => small(all, KUBERNETES_ANNOTATIONS) }),
     spec: (spec) => ({ ...small(spec, ['nodeName', 'schedulerName', 'terminationGracePeriodSeconds']), containers: spec.nodeName === undefined ? [] : [heldBy(pod)] }),
     status: (status) => small(status, ['phase', 'reason', 'conditions']),
   });

@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { RUNTIME_LABELS } from '../../api/labels.js';
 import { isReady, type Pod } from '../../kube/kubeObject.js';
-import { leanPod } from '../podCopy.js';
+import { DELETION_COST, leanPod } from '../podCopy.js';
 import { BEFORE_ANNOTATION, decide, MOVED_WITHIN_MS, SINCE_ANNOTATION } from './decide.js';
 import type { Judgement, Remedy } from './judge.js';
 
@@ -26,6 +26,15 @@ const cutMeanwhile = pod('old', { labels: { [RUNTIME_LABELS.moving]: 'rs', [RUNT
 const apart = (one: Pod): Pod => ({ ...one, spec: { ...one.spec, affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [{ topologyKey: 'zone' }] } } } });
 const onNodesNetwork = (): Pod => ({ ...pod('a'), spec: { nodeName: 'us-1', hostNetwork: true } });
 const goes = (deletionGracePeriodSeconds: number) => pod('a', { more: { deletionTimestamp: 'now', deletionGracePeriodSeconds } });
+
+it('makes a pod that is cut off the first to go when its ReplicaSet shrinks, unless its owner has said which goes', () => {
+  const costing = (cost: string, labels = {}) => leanPod({ ...pod('a', { labels, more: { annotations: { [DELETION_COST]: cost } } }), spec: { nodeName: 'us-1', containers: [] } });
+  const cut = { [RUNTIME_LABELS.cut]: 'true' };
+  expect(step(pod('a'), 'cut')).toEqual({ do: 'cut', annotations: { [DELETION_COST]: '-2147483646' } });
+  expect(step(costing('-2147483646', cut), 'none')).toEqual({ do: 'restore', annotations: { [DELETION_COST]: null } });
+  expect([step(costing('7'), 'cut'), step(costing('7', cut), 'none')]).toEqual([{ do: 'cut' }, { do: 'restore' }]);
+  expect(step(pod('a', { more: { annotations: { fill: 'ü'.repeat(131_060) } } }), 'cut')).toEqual({ do: 'cut' });
+});
 
 describe('decide', () => {
   it.each<[string, object, object]>([

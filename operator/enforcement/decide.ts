@@ -3,7 +3,7 @@ import { isCut, RUNTIME_LABELS } from '../../api/labels.js';
 import { isReady, type Pod } from '../../kube/kubeObject.js';
 import { byText } from '../../policy/compiledPolicySet.js';
 import type { PodSpecLike } from '../../policy/pod/podLike.js';
-import { annotationBytesOf, bytesOfAnnotations, reachesNode } from '../podCopy.js';
+import { annotationBytesOf, bytesOfAnnotations, DELETION_COST, reachesNode } from '../podCopy.js';
 import { isOver, stays } from '../scheduler/decide.js';
 import type { Judgement } from './judge.js';
 import { CUT_POLICY } from './networkPolicies.js';
@@ -31,8 +31,8 @@ export type Step =
   | { do: 'detach'; controller: string; annotations: Record<string, string>; instead: Step }
   /** `replacedBy` absent: its ReplicaSet wants no other in its place. */
   | { do: 'removeMoved'; replacedBy?: Pod }
-  | { do: 'cut' }
-  | { do: 'restore' }
+  | { do: 'cut'; annotations?: Record<string, string> }
+  | { do: 'restore'; annotations?: Record<string, null> }
   | { do: 'stop'; why?: string }
   | { do: 'mark'; region: string };
 
@@ -85,7 +85,7 @@ function podsOf(controller: string, neighbours: readonly Pod[]): { own: Pod[]; u
 function moving(controller: string, seen: Seen): Step {
   const { pod, neighbours, judgement, now, wanted = Infinity } = seen;
   // Allowed again: it serves until the other does, whose place it may hold.
-  if (!isViolating(judgement) && isCut(pod)) return { do: 'restore' };
+  if (!isViolating(judgement) && isCut(pod)) return restore(pod);
   const { own, underWay } = podsOf(controller, neighbours);
   const serving = own.filter(isServing);
   const replacedBy = inPlaceOf(pod, own);
@@ -136,14 +136,22 @@ function migrate(seen: Seen): Step {
   return hasRoomFor(annotations, pod) ? { do: 'detach', controller: owner.uid, annotations, instead } : instead;
 }
 
+/** Next to the least there is, which an owner is likelier to have chosen. */
+const COST_OF_CUT = '-2147483646';
+
 /** What cannot be cut off goes: no NetworkPolicy holds for the node itself, nor takes back what another one allows. */
 function cut({ pod, openedBy, isBlind, isKeptOpen }: Seen): Step {
   if (reachesNode(pod)) return { do: 'stop', why: 'it reaches into its node, where nothing cuts it off' };
   if (isKeptOpen) return { do: 'stop', why: `NetworkPolicy ${CUT_POLICY} was changed again and again, or could not be written` };
   if (openedBy !== undefined) return { do: 'stop', why: `NetworkPolicy ${openedBy} would open again what is cut` };
   if (isBlind) return { do: 'stop', why: 'a NetworkPolicy of its namespace cannot be read, and may open again what is cut' };
-  return isCut(pod) ? nothing('its connections are cut') : { do: 'cut' };
+  if (isCut(pod)) return nothing('its connections are cut');
+  // It stays ready, and a ReplicaSet that shrinks would delete the newer pods that work. A cost that its owner gave it stays.
+  const annotations = { [DELETION_COST]: COST_OF_CUT };
+  return pod.metadata.annotations?.[DELETION_COST] === undefined && hasRoomFor(annotations, pod) ? { do: 'cut', annotations } : { do: 'cut' };
 }
+
+const restore = ({ metadata }: Pod): Step => ({ do: 'restore', ...(metadata.annotations?.[DELETION_COST] === COST_OF_CUT ? { annotations: { [DELETION_COST]: null } } : {}) });
 
 /** It runs on until its grace period is over, which may be years. */
 function leaving({ pod, judgement }: Seen): Step {
@@ -161,6 +169,6 @@ export function decide(seen: Seen): Step {
   if (controller !== undefined) return moving(controller, seen);
   if (judgement.remedy === 'cut') return cut(seen);
   if (judgement.remedy === 'migrate') return migrate(seen);
-  if (isCut(pod)) return { do: 'restore' };
+  if (isCut(pod)) return restore(pod);
   return region !== undefined && pod.metadata.labels?.[RUNTIME_LABELS.region] !== region ? { do: 'mark', region } : nothing('it may run as it does');
 }

@@ -83,6 +83,8 @@ describe('terminate_connection', () => {
     const pod = await bringUp('talker');
     await applyPolicy('encrypted', 'terminate_connection', { expression: '"encrypted" in pod.labels' });
     await soon(async () => expect((await inPayments<Pod>(RESOURCES.Pod, pod.metadata.name)).metadata.labels).toMatchObject({ [RUNTIME_LABELS.cut]: 'true' }));
+    const cost = async () => (await inPayments<Pod>(RESOURCES.Pod, pod.metadata.name)).metadata.annotations?.['controller.kubernetes.io/pod-deletion-cost'];
+    expect(Number(await cost())).toBeLessThan(0);
     const cut = await soon(() => inPayments<NetworkPolicy>(RESOURCES.NetworkPolicy, 'enc-cut'));
     expect(cut.spec).toEqual({ podSelector: { matchLabels: { [RUNTIME_LABELS.cut]: 'true' } }, policyTypes: ['Ingress', 'Egress'] });
     await soon(() => expect(actionsOf('Pod', pod.metadata.name)).toEqual([`cut all connections of pod ${pod.metadata.name} by NetworkPolicy`]));
@@ -96,6 +98,7 @@ describe('terminate_connection', () => {
 
     await admin.delete(RESOURCES.BisoPolicy.path('encrypted'));
     await soon(async () => expect((await inPayments<Pod>(RESOURCES.Pod, pod.metadata.name)).metadata.labels).not.toHaveProperty(RUNTIME_LABELS.cut));
+    expect(await cost()).toBeUndefined();
     // Pod mover was cut off too, by the same policy, and let go.
     await gone(RESOURCES.NetworkPolicy, 'enc-cut');
   });

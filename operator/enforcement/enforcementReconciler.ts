@@ -257,11 +257,11 @@ export class EnforcementReconciler implements Reconciler {
       case 'removeMoved':
         return removing(step.replacedBy ? `pod ${step.replacedBy.metadata.name} serves on ${step.replacedBy.spec.nodeName}` : 'its ReplicaSet wants no other in its place');
       case 'cut': {
-        const { trace, do: label } = labelling({ [RUNTIME_LABELS.cut]: 'true' });
+        const { trace, do: label } = labelling({ [RUNTIME_LABELS.cut]: 'true' }, { annotations: step.annotations });
         return { action: `cut all connections of pod ${name} by NetworkPolicy`, trace, do: () => this.sources.cutOff(namespace).then(() => this.#overtakings.during(uid, RUNTIME_LABELS.cut, label)) };
       }
       case 'restore':
-        return { action: `let pod ${name} have connections again`, ...labelling({ [RUNTIME_LABELS.cut]: null }) };
+        return { action: `let pod ${name} have connections again`, ...labelling({ [RUNTIME_LABELS.cut]: null }, { annotations: step.annotations }) };
       case 'stop':
         return removing(step.why, { gracePeriodSeconds: graceOf(pod) });
     }
