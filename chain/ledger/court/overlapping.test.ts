@@ -187,6 +187,15 @@ describe('the removal of a node', () => {
     expect([chain.record<SlashRecord>(`slash/${id}`)!.state, commit('owner-a', 'm')]).toEqual(['Reversed', 'Removed']);
   });
 
+  it('bars its owner under a new key too, until a vote of its own lets that return', () => {
+    close(hear(suedAndGone('owner-a')));
+    replace('owner-a', 'node-operator');
+    const cure = `propose AccountRoles with node-operator for account ${of('heir')}`;
+    expect(chain.run('heir', 'node.commit', nodeCommit('m'))).toMatchObject({ code: 'Removed', reason: expect.stringContaining(cure) as string });
+    voted({ kind: 'AccountRoles', account: of('heir'), roles: ['node-operator'] });
+    expect(commit('heir', 'm')).toBe('Committed');
+  });
+
   it('bars the heir of the key that was penalised', () => {
     const id = penalised('resourceFraud');
     chain.pass(15 * DAY);

@@ -96,7 +96,7 @@ export function mustNotBeRemoved(state: Overlay, subject: string): void {
 
 /** A node that was removed comes back under no other name either. `marks` = its owner, and the key hash of its TPM. Throws Refusal 'Removed'. */
 export function mustBeAnother(state: Overlay, marks: readonly (string | undefined)[]): void {
-  const record = removals(state).find(({ owner, keyHash }) => [owner, keyHash].some((mark) => mark !== undefined && marks.includes(mark)));
+  const record = removals(state).find(({ owner, keyHash }) => [owner && heirOf(state, owner), keyHash].some((mark) => mark !== undefined && marks.includes(mark)));
   if (!record) return;
   const cure = `appeal there, or propose AccountRoles with node-operator for account ${record.owner && heirOf(state, record.owner)}`;
   throw new Refusal('Removed', `${record.subject}, which had this owner or TPM, was removed at height ${record.height} by ${record.by}; ${cure}`);

@@ -41,7 +41,8 @@ function apply(state: Overlay, block: BlockContext, { account, roles, replaces }
   if (replaces !== undefined) takeOver(state, block, { from: replaces, to: account });
   const record = accountOf(state, account);
   state.write(stateKeys.account(account), { ...record, roles: [...new Set(roles)].sort() } satisfies AccountRecord);
-  if (roles.includes('node-operator')) letOwnerReturn(state, account);
+  // A new key alone is no pardon.
+  if (replaces === undefined && roles.includes('node-operator')) letOwnerReturn(state, account);
   const what = `account ${record.name} (${account}) has ${roles.length === 0 ? 'no role' : `the role ${roles.join(', ')}`}`;
   return replaces === undefined ? what : `${what}, and what account ${replaces} had`;
 }
