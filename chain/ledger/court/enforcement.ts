@@ -129,7 +129,7 @@ export const breachCaseId = (slashId: string): string => sha256OfJson({ breach: 
 /** → {}, of such a case whose penalty was reversed. */
 const reversedKey = (caseId: string): string => `penalty-reversed/${caseId}`;
 
-/** No panel's decision stands, that of the first falling with an appeal; only the ledger's, for a penalty that was reversed. */
+/** Its penalty was reversed, and no panel's decision for it stands: that of the first falls with an appeal. */
 function isBaseless(state: Overlay, { id, decisions }: CaseRecord): boolean {
   const isByPanel = decisions.some((one) => one.for > 0 && (one.tier !== 1 || one === decisions.at(-1)));
   return !isByPanel && state.get(reversedKey(id)) !== undefined;

@@ -3,10 +3,11 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import type { CourtPayloads } from '../../courtTypes.js';
 import type { SlashRecord } from '../../economyTypes.js';
 import type { ProposalContent } from '../../governanceTypes.js';
+import { agreementHash } from '../../signedMessages.js';
 import { parametersIn, type Parameters } from '../parameters/parameters.js';
 import { Overlay } from '../state.js';
 import { ARBITRATORS, DAY, GovernedChain, governedGenesis } from '../testing/governedChain.js';
-import { exceptionApproval, exceptionPut, nodeCommit, policyPut } from '../testing/samplePayloads.js';
+import { agreementDeploy, agreementSpec, exceptionApproval, exceptionPut, nodeCommit, policyPut } from '../testing/samplePayloads.js';
 import { BPI, keyOf } from '../testing/testGenesis.js';
 import { breachCaseId } from './enforcement.js';
 
@@ -255,4 +256,15 @@ it('a key that was replaced approves no exception', () => {
   expect(put('before')).toBe('Registered');
   voted({ kind: 'AccountRoles', account: of('heir'), roles: ['party'], replaces: of('bank') });
   expect(put('after')).toBe('NotApproved');
+});
+
+it('parties of the next agreement of its name do not appeal the end of one', () => {
+  const { policyHashes: _none, ...terms } = agreementSpec().terms;
+  const [former, others] = [agreementSpec({ terms }), ['visitor', 'owner-a']];
+  const next = agreementSpec({ terms, agreementId: 'other', parties: others.map((name) => ({ name, role: 'party', publicKey: of(name) })) }, others);
+  chain.run('operator', 'agreement.deploy', agreementDeploy('x', { spec: former }));
+  const caseId = hear(sue({ remedy: 'TerminateAgreement', respondent: of('processor'), subject: `agreement/${agreementHash(former)}` }));
+  for (const party of ['bank', 'processor']) chain.run(party, 'agreement.terminate', { name: 'x', uid: 'uid-x', reason: 'over' });
+  expect(chain.run('operator', 'agreement.deploy', agreementDeploy('x', { uid: 'next', spec: next })).outcome).toBe('applied');
+  expect(chain.run('visitor', 'case.appeal', { caseId, grounds: 'on' }).code).toBe('NotPermitted');
 });
