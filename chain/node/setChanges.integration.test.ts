@@ -58,7 +58,10 @@ async function change(flags: string[], signers: number[]): Promise<string> {
   const early = await bpciBeside('validators', 'submit', file, '--key', operatorKey(), '--endpoint', set.endpoint(0));
   expect([early.code, early.stderr]).toEqual([2, expect.stringMatching(/TooFewSignatures/)]);
   for (const index of signers) expect(await bpciBeside('validators', 'sign', file, '--home', set.home(index))).toMatchObject({ code: 0, stderr: '', stdout: expect.stringMatching(/^the change (?:adds|removes) \S.* \(key [0-9a-f]{64}\)/) as string });
-  return run('validators', 'submit', file, '--key', operatorKey());
+  const done = await run('validators', 'submit', file, '--key', operatorKey());
+  const again = await bpciBeside('validators', 'submit', file, '--key', operatorKey(), '--endpoint', set.endpoint(0));
+  expect([again.code, again.stderr]).toEqual([2, expect.stringMatching(/that change is made already, and nothing was sent; from block \d+ on/)]);
+  return done;
 }
 const operatorKey = () => path.join(set.dataDir, 'keys', 'operator.key');
 const passes = (index: number, blocks: number) =>

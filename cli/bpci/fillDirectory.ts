@@ -2,6 +2,7 @@
 import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { rename } from 'node:fs/promises';
 import path from 'node:path';
+import { homeFiles } from '../../chain/node/config.js';
 import { disk, makeDirectory, syncDirectory } from '../../chain/node/storage/durableFile.js';
 import { CliError } from './cliError.js';
 
@@ -14,7 +15,7 @@ export interface NewDirectory {
 }
 
 /** Comes last: without it there is nothing. */
-const GENESIS = 'genesis.json';
+const GENESIS = homeFiles('').genesis;
 
 /** `write` fills a folder beside the directory, or in it if it is there, which is renamed at the end. Throws CliError when the directory holds something. */
 export async function fillDirectory<T>(wanted: NewDirectory, write: (folder: string) => Promise<T>): Promise<T> {

@@ -60,7 +60,7 @@ export function addValidatorsCommand(program: Command, print: Print): void {
     .description('send a change that enough members have signed')
     .argument('<file>', 'signed')
     .requiredOption('--key <file>', 'key of the account that sends it')
-    .action(async (file: string, { key }: { key: string }, command: Command) => print(await submit(file, key, at(command))));
+    .action(async (file: string, { key }: { key: string }, command: Command) => print(await submit(file, await setsOf(at(command)), { key, endpoint: at(command) })));
 }
 
 async function setsOf(from: string, after = ''): Promise<ValidatorSetRecord[]> {

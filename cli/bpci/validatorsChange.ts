@@ -19,7 +19,7 @@ import type { NewValidator, UnsignedValidatorsChange, ValidatorsChange, Validato
 import { inputName, readJsonInput, STANDARD_INPUT } from '../readInput.js';
 import { CliError } from './cliError.js';
 import { jsonBytes } from './jsonFile.js';
-import { submitted } from './submitTransaction.js';
+import { submitted, type SignedFlags } from './submitTransaction.js';
 import { facts } from './table.js';
 
 export interface ProposeFlags {
@@ -91,8 +91,14 @@ export async function sign(name: string, home: string, tell: (text: string) => v
   return `${described(file)}\n${member.address} has signed: ${signatures.length} of ${validators.length}, ${needed} are needed${signatures.length >= needed ? `; send it with "bpci validators submit ${name}"` : ''}`;
 }
 
-export async function submit(name: string, key: string, endpoint: string): Promise<string> {
-  return submitted({ endpoint, key }, 'validators.change', readChange(name).change);
+/** `sets`: of the chain, the earliest first. The ledger would tell whoever sends a change twice to propose it anew. */
+export async function submit(name: string, sets: readonly ValidatorSetRecord[], flags: SignedFlags): Promise<string> {
+  const { change, set } = readChange(name);
+  const wanted = validatorsHash(orCliError(() => changedSet(set, change)));
+  const latest = sets.at(-1)!;
+  if (latest.hash === wanted && change.add.every(({ ed25519PublicKey, endpoint }) => latest.endpoints[ed25519PublicKey] === endpoint))
+    throw new CliError(`FILE ${inputName(name)}: that change is made already, and nothing was sent; from block ${latest.since} on the validators are ${names(latest.set)}`);
+  return submitted(flags, 'validators.change', change);
 }
 
 function memberNamed({ validators }: ValidatorSet, name: string): Validator {
