@@ -3,6 +3,7 @@ import { expect, it } from 'vitest';
 import { ReadyChain } from '../../chain/ledger/testing/readyChain.js';
 import { keyOf } from '../../chain/ledger/testing/testGenesis.js';
 import { stateKeys, type NodeRecord } from '../../chain/types.js';
+import { KubeError } from '../../kube/kubeError.js';
 import { MemoryChain } from '../testing/memoryChain.js';
 import { AgentReconciler, type AgentSources } from './agentReconciler.js';
 
@@ -27,19 +28,21 @@ it('says in the node’s event how to come to more stake', async () => {
   expect(notes).toEqual([expect.stringMatching(/^refused; .*bpci stake bond --account KEY.*account-low\.md/), 'refused']);
 });
 
+const agentOf = (ledger: ReadyChain, cluster: object) => new AgentReconciler({
+  events: { record: async () => undefined },
+  account: keyOf('node-operator').publicKey,
+  client: new MemoryChain(ledger),
+  chain: { send: async (type: 'node.remove', payload: { name: string }) => ledger.run('node-operator', type, payload) },
+  commitments: async () => ({ quiet: 'as it is' }),
+  ...cluster,
+} as unknown as AgentSources);
+
 it('a Node that takes the name of another inherits nothing: what ran there goes, then the record', async () => {
   const ledger = new ReadyChain();
   ledger.admit('pod');
   ledger.place('pod');
   let uid = 'first';
-  const begin = () => new AgentReconciler({
-    events: { record: async () => undefined },
-    account: keyOf('node-operator').publicKey,
-    client: new MemoryChain(ledger),
-    chain: { send: async (type: 'node.remove', payload: { name: string }) => ledger.run('node-operator', type, payload) },
-    node: () => ({ metadata: { uid } }),
-    commitments: async () => ({ quiet: 'as it is' }),
-  } as unknown as AgentSources);
+  const begin = () => agentOf(ledger, { node: () => ({ metadata: { uid } }) });
   let reconciler = begin();
   const pass = async () => [await reconciler.reconcile('eu-1'), ledger.record<NodeRecord>(stateKeys.node('eu-1'))?.lost, reconciler.committed.has('eu-1')];
   expect(await pass()).toEqual([{ quiet: 'as it is' }, undefined, true]);
@@ -52,4 +55,19 @@ it('a Node that takes the name of another inherits nothing: what ran there goes,
   await pass();
   expect(ledger.record(stateKeys.node('eu-1'))).toBeUndefined();
   expect(await pass()).toEqual([{ quiet: 'as it is' }, undefined, false]);
+});
+
+it.each<[string, () => Promise<object>, string | undefined]>([
+  ['is another, where it was gone', () => Promise.reject(new KubeError('NotFound', 404, 'gone')), 'another Node has taken its name'],
+  ['is the same, where only the watch had not told of it', async () => ({}), undefined],
+])('a Node that was missing when the agent began %s', async (_, get, lost) => {
+  const ledger = new ReadyChain();
+  ledger.admit('pod');
+  ledger.place('pod');
+  const nodes = new Map<string, object>();
+  const reconciler = agentOf(ledger, { api: { get }, node: (name: string) => nodes.get(name) });
+  await reconciler.reconcile('eu-1');
+  nodes.set('eu-1', { metadata: { name: 'eu-1', uid: 'seen' } });
+  await reconciler.reconcile('eu-1');
+  expect(ledger.record<NodeRecord>(stateKeys.node('eu-1'))?.lost).toBe(lost);
 });

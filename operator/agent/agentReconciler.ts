@@ -5,7 +5,7 @@ import type { ChainWriter } from '../ledger/chainWriter.js';
 import type { PassResult, Reconciler } from '../runtime/controller.js';
 import type { EventRecorder } from '../runtime/eventRecorder.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
-import { isKubeError } from '../../kube/kubeError.js';
+import { ifThere } from '../../kube/kubeError.js';
 import { RESOURCES, type Node } from '../../kube/kubeObject.js';
 import { CommitmentRefused } from './commitmentRefused.js';
 
@@ -34,7 +34,7 @@ export class AgentReconciler implements Reconciler {
   readonly name = 'NodeAgent';
   /** Nodes of the account that the ledger holds as they are. */
   readonly committed = new Set<string>();
-  /** By name, the uid of the Node that the ledger's record is about. */
+  /** By name, the uid of the Node that the ledger's record is about; undefined where that was gone before it was seen. */
   readonly #uids = new Map<string, string | undefined>();
 
   constructor(private readonly sources: AgentSources) {}
@@ -76,6 +76,8 @@ export class AgentReconciler implements Reconciler {
   async #leave(name: string, record: NodeRecord | undefined): Promise<PassResult> {
     const { account } = this.sources;
     if (record?.operator !== account) return { quiet: 'the node is not in the cluster' };
+    // It went before this agent began: whichever Node takes the name is another.
+    if (!this.#uids.has(name) && (await this.#isGone(name))) this.#uids.set(name, undefined);
     // Left behind, an endpoint would be of no node, and the next pod with its address would get no calls.
     if (record.allocated.pods > 0 || (await this.#endpointsOn(name)).length > 0) {
       this.committed.add(name);
@@ -121,13 +123,7 @@ export class AgentReconciler implements Reconciler {
 
   /** A copy of the cluster may be behind. */
   async #isGone(name: string): Promise<boolean> {
-    try {
-      await this.sources.api.get(RESOURCES.Node.path(name));
-      return false;
-    } catch (error) {
-      if (isKubeError(error, 'NotFound')) return true;
-      throw error;
-    }
+    return (await ifThere(this.sources.api.get(RESOURCES.Node.path(name)))) === undefined;
   }
 
   async showFailure(name: string, { code, message }: { code: string; message: string }): Promise<void> {

@@ -49,6 +49,17 @@ it('while the chain stands still, too', async () => {
   expect(running.judged('u')?.action).toEqual({ did: 'Stopped' });
 });
 
+it.each<[string, () => Promise<object>, number]>([
+  ['that it is in has left enforcement', async () => ({ metadata: { uid: 'u' } }), 1],
+  ['of that name is left alone where the pod is gone', () => Promise.reject(new KubeError('NotFound', 404, 'gone')), 0],
+  ['of that name is left alone where the pod is another', async () => ({ metadata: { uid: 'other' } }), 0],
+])('by a pod’s admission, the namespace %s', async (_, get, told) => {
+  const admittedIn = vi.fn();
+  const facts = someFacts({ namespace: { name: 'payments', labels: { [LABELS.enforced]: 'true' } } });
+  await stand('app:1', taken, { namespaceLabels: () => ({}), admissions: { known: () => facts }, api: { get }, admittedIn }).pass();
+  expect(admittedIn).toHaveBeenCalledTimes(told);
+});
+
 it('a pod of which only an outline is known is removed, for it cannot be judged', async () => {
   const { pod, running, record, pass } = stand('app:1', taken);
   running.put(outlineOf(pod));

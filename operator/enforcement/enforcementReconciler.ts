@@ -3,7 +3,7 @@ import { boundedCache } from '../../api/boundedCache.js';
 import { isCut, RUNTIME_LABELS } from '../../api/labels.js';
 import type { ReceiptReference } from '../../api/index.js';
 import type { ChainClient, FinalisedResult } from '../../chain/client/types.js';
-import { enforcingCluster } from '../../policy/enforcingCluster.js';
+import { enforcingCluster, isStillEnforced } from '../../policy/enforcingCluster.js';
 import { faultAndCure } from '../../policy/message.js';
 import type { AdmissionFacts } from '../../policy/types.js';
 import { guard } from '../../policy/violation.js';
@@ -13,7 +13,7 @@ import type { PassResult, Reconciler } from '../runtime/controller.js';
 import type { EventRecorder } from '../runtime/eventRecorder.js';
 import { describeError } from '../../kube/describeError.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
-import { isKubeError, isOfObject, isTooLarge, withoutValues, type KubeError } from '../../kube/kubeError.js';
+import { ifThere, isKubeError, isOfObject, isTooLarge, withoutValues, type KubeError } from '../../kube/kubeError.js';
 import { RESOURCES, type Pod, type ReplicaSet } from '../../kube/kubeObject.js';
 import { whyLeftOut } from '../../kube/largeObjects.js';
 import { isOutline } from '../podCopy.js';
@@ -94,7 +94,7 @@ export class EnforcementReconciler implements Reconciler {
     if (!pod) return this.#forget(uid, 'the pod is gone');
     const { namespace } = pod.metadata;
     const cluster = enforcingCluster(client.policySet(), { name: namespace, labels: namespaceLabels(namespace) ?? {} });
-    if (cluster === null) this.#tellOfEscape(uid);
+    if (cluster === null) await this.#tellOfEscape(pod);
     if (cluster === null || pod.spec.nodeName === undefined) return this.#forget(uid, 'it is not enforced, or not placed');
     const facts = await this.#certified(pod);
     if (!facts) return this.#uncertified(pod);
@@ -118,10 +118,13 @@ export class EnforcementReconciler implements Reconciler {
     return judge(set, { ...running, openedByGlass: await this.sources.decisions.openedByGlass(pod) });
   }
 
-  /** It was let in under an EncCluster that is still there, in a namespace that this one would still enforce. */
-  #tellOfEscape(uid: string): void {
-    const facts = this.sources.admissions.known(uid);
-    if (facts?.cluster && enforcingCluster(this.sources.client.policySet(), facts.namespace) === facts.cluster) this.sources.admittedIn(facts.namespace);
+  async #tellOfEscape({ metadata: { uid, name, namespace } }: Pod): Promise<void> {
+    const { admissions, api, client, admittedIn } = this.sources;
+    const facts = admissions.known(uid);
+    if (!facts || !isStillEnforced(client.policySet(), facts)) return;
+    // The watch of pods may lag: this one went with its namespace, and another has the name.
+    const live = await ifThere(api.get<Pod>(RESOURCES.Pod.path(name, namespace)));
+    if (live?.metadata.uid === uid) admittedIn(facts.namespace);
   }
 
   async #decide(pod: Pod, judgement: Judgement, region?: string): Promise<Step> {
@@ -295,7 +298,6 @@ const turnOf = (pod: Pod, { controller }: { controller: string }): string => JSO
 
 /** Of this pod or its namespace: to ask again would not help. */
 const isHindrance = (error: unknown): error is KubeError => isKubeError(error, 'Overtaken') || isTooLarge(error) || (isKubeError(error, 'Forbidden', 'Invalid') && isOfObject(error));
-
 
 function aboutPod({ metadata: { namespace, name, uid } }: Pod, { because }: Judgement): Pick<Doable, 'object' | 'reason'> {
   const reason = because ? `${[because.kind, because.name, because.rule].filter(Boolean).join('/')}: ${faultAndCure(because)}` : 'policy allows it again';

@@ -6,10 +6,12 @@ import { NamespaceReconciler, type NamespaceSources } from './namespaceReconcile
 
 const enforced = { 'enc.metanode.io/enforced': 'true' };
 
-function start(labels: Record<string, string>) {
+/** `now`: its labels at the API server, where the watch lags. */
+function start(labels: Record<string, string>, now = labels) {
   const patch = vi.fn(() => Promise.resolve());
   const live = { metadata: { name: 'payments', uid: 'u', labels } };
-  const sources = { client: { policySet: () => aPolicySet() }, journal: journalTelling(), api: { patch }, events: { record: async () => undefined }, namespaces: { get: () => live } };
+  const get = async () => ({ items: [{ metadata: { ...live.metadata, labels: now } }] });
+  const sources = { client: { policySet: () => aPolicySet() }, journal: journalTelling(), api: { patch, get }, events: { record: async () => undefined }, namespaces: { get: () => live } };
   const reconciler = new NamespaceReconciler(sources as unknown as NamespaceSources);
   reconciler.see(live);
   return { reconciler, patch };
@@ -21,6 +23,12 @@ it('puts back what its pods were admitted under, and leaves the rest', async () 
   reconciler.remember('payments', enforced);
   expect(await reconciler.reconcile('payments')).toEqual({ receiptId: 'r' });
   expect(patch).toHaveBeenCalledWith('/api/v1/namespaces/payments', 'application/merge-patch+json', { metadata: { uid: 'u', labels: enforced } });
+});
+
+it('accuses nobody where the watch has not told yet that the namespace has come under enforcement', async () => {
+  const { reconciler, patch } = start({}, enforced);
+  reconciler.remember('payments', enforced);
+  expect([await reconciler.reconcile('payments'), patch.mock.calls]).toEqual([{ quiet: 'nothing speaks against its labels' }, []]);
 });
 
 it('puts back no label that decides nothing, which admission would refuse it', async () => {

@@ -16,7 +16,7 @@ type Labels = Readonly<Record<string, string>>;
 export interface NamespaceSources {
   client: Pick<ChainClient, 'policySet'>;
   journal: Pick<Journal, 'carryOut'>;
-  api: Pick<KubeApi, 'patch'>;
+  api: Pick<KubeApi, 'get' | 'patch'>;
   events: Pick<EventRecorder, 'record'>;
   namespaces: Pick<Informer<KubeObject>, 'get'>;
 }
@@ -54,10 +54,18 @@ export class NamespaceReconciler implements Reconciler {
   }
 
   async reconcile(name: string): Promise<PassResult> {
-    const live = this.sources.namespaces.get(name);
+    const escapedFrom = ({ metadata }: KubeObject) => this.#escaped(name, metadata.uid, metadata.labels ?? {});
+    const copy = this.sources.namespaces.get(name);
+    const live = copy && escapedFrom(copy).length > 0 ? await this.#read(name) : copy;
     if (!live) return { quiet: 'it is gone' };
-    const escaped = this.#escaped(name, live.metadata.uid, live.metadata.labels ?? {});
+    const escaped = escapedFrom(live);
     return escaped.length > 0 ? this.#putBack(live, this.#lawful.get(name)!.labels, escaped) : { quiet: 'nothing speaks against its labels' };
+  }
+
+  /** Before a receipt accuses anybody: the watch may not have told yet of the labels that a pod was admitted under. By a list, for its role has no `get`. */
+  async #read(name: string): Promise<KubeObject | undefined> {
+    const { items: [live] } = await this.sources.api.get<{ items: KubeObject[] }>(RESOURCES.Namespace.collection, { fieldSelector: `metadata.name=${name}` });
+    return live && { ...live, apiVersion: 'v1', kind: 'Namespace' };
   }
 
   #escaped(name: string, uid: string | undefined, labels: Labels): string[] {

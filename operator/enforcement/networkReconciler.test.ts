@@ -1,73 +1,15 @@
 // A cut that was made for a pod stays while the watch has not told of the pod's label yet, and goes when none came.
-import { isDeepStrictEqual } from 'node:util';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { LABELS, RUNTIME_LABELS } from '../../api/labels.js';
 import { aPolicySet, aTrafficRule, NOON, someFacts } from '../../policy/testing/builders.js';
-import type { AdmissionFacts } from '../../policy/types.js';
 import { KubeError } from '../../kube/kubeError.js';
 import type { Pod } from '../../kube/kubeObject.js';
-import { NoticeBook, TOLD_WITHIN_MS } from '../notices/noticeBook.js';
-import { journalTelling } from '../testing/journalTelling.js';
-import { NetworkGate } from './networkGate.js';
+import { TOLD_WITHIN_MS } from '../notices/noticeBook.js';
+import { start } from '../testing/networkStand.js';
 import { CUT_POLICY, LIGHTS_ANNOTATION, MANAGED, type NetworkPolicy } from './networkPolicies.js';
-import { NetworkReconciler, type NetworkSources } from './networkReconciler.js';
-import { RunningPods } from './runningPods.js';
 
 beforeEach(() => void vi.useFakeTimers({ now: 1_000_000 }));
 afterEach(() => void vi.useRealTimers());
-
-/** `remembered`: whether what pods were admitted with is known already, or only on the ledger. */
-function start(set = aPolicySet(), admitted: Record<string, AdmissionFacts> = {}, remembered = true, policies = new Map<string, NetworkPolicy>()) {
-  const notices = new NoticeBook();
-  const told: string[] = [];
-  const keptOpen = vi.fn();
-  const running = new RunningPods();
-  let version = 0;
-  /** What the watch has told; the same as `policies` unless a test holds it back. */
-  const watched = { policies };
-  const others = new Map<string, NetworkPolicy>();
-  const api = {
-    // As the API server does: fields that an apply does not state stay, those that a merge patch says are null go, and what changes nothing makes no new version.
-    patch: async (path: string, type: string, sent: NetworkPolicy) => {
-      const key = `payments/${path.split('/').at(-1)}`;
-      const live = policies.get(key);
-      const spec = Object.fromEntries(Object.entries({ ...live?.spec, ...sent.spec }).filter(([, value]) => value !== null));
-      const now = { ...(type === 'application/apply-patch+yaml' ? sent : live!), spec };
-      const withVersion = (resourceVersion = '') => ({ ...now, metadata: { ...now.metadata, ...sent.metadata, uid: 'u', resourceVersion } });
-      if (!isDeepStrictEqual(withVersion(live?.metadata.resourceVersion), live)) policies.set(key, withVersion(String((version += 1))));
-      return policies.get(key);
-    },
-    // What has a finalizer stays, and goes on being enforced.
-    delete: async (path: string) => {
-      const key = `payments/${path.split('/').at(-1)}`;
-      if (!policies.get(key)?.metadata.finalizers?.length) policies.delete(key);
-    },
-  };
-  const gated = { passes: [] as string[], woken: [] as string[] };
-  const inForce = { set };
-  const namespaces = new Map([['payments', { 'enc.metanode.io/enforced': 'true' }]]);
-  /** As AdmissionBook: what was read from the ledger is known from then on. */
-  const read = new Set<string>();
-  const reconciler = new NetworkReconciler({
-    client: { policySet: () => inForce.set },
-    gate: new NetworkGate({ pass: (namespace) => gated.passes.push(namespace), wake: (uid) => gated.woken.push(uid) }),
-    journal: journalTelling(),
-    api,
-    metrics: { networkPolicies: { inc: () => undefined } },
-    running,
-    admissions: { known: (uid: string) => (remembered || read.has(uid) ? admitted[uid] : undefined), of: async (uid: string) => (read.add(uid), admitted[uid]) },
-    encClusters: { get: () => undefined },
-    networkPolicies: { get: (key: string) => watched.policies.get(key), byIndex: (namespace: string) => [...watched.policies.values()].filter(({ metadata }) => metadata.namespace === namespace) },
-    othersNetworkPolicies: { get: (key: string) => others.get(key) },
-    namespaceLabels: (name: string) => namespaces.get(name),
-    now: () => Date.now(),
-    keptOpen,
-    notices,
-    tell: (to: string) => told.push(to),
-  } as unknown as NetworkSources);
-  const label = (cut: boolean) => running.put({ metadata: { uid: 'p', name: 'p', namespace: 'payments', labels: cut ? { [RUNTIME_LABELS.cut]: 'true' } : {} }, spec: {} } as unknown as Pod);
-  return { api, reconciler, running, gated, inForce, namespaces, label, policies, others, watched, notices, told, keptOpen, cuts: () => [...policies.keys()].filter((key) => key === `payments/${CUT_POLICY}`) };
-}
 
 const runs = (uid: string) => ({ metadata: { uid, name: uid, namespace: 'payments' }, spec: { nodeName: 'eu-1' } }) as unknown as Pod;
 const opened = (name: string) => ({ metadata: { name, namespace: 'payments' }, spec: { podSelector: {}, egress: [{}] } });
@@ -266,7 +208,8 @@ describe('what somebody does to keep NetworkPolicies from being put right', () =
 });
 
 describe('a pod that is to be bound', () => {
-  const admitted = { first: someFacts({ time: NOON }), second: someFacts({ time: NOON }), open: someFacts({ time: NOON, data: { classification: 'Public' } }) };
+  const namespace = { name: 'payments', labels: { [LABELS.enforced]: 'true' } };
+  const admitted = { first: someFacts({ time: NOON, namespace }), second: someFacts({ time: NOON }), open: someFacts({ time: NOON, data: { classification: 'Public' } }) };
   function stand() {
     const started = start(undefined, admitted);
     const isReady = (uid: string) => {
@@ -283,6 +226,14 @@ describe('a pod that is to be bound', () => {
     await pass();
     expect([[...policies.keys()], gated.woken]).toEqual([['payments/enc-flows-restricted-eu'], ['first']]);
     expect([await isReady('first'), await isReady('second'), gated.passes]).toEqual([true, true, ['payments']]);
+  });
+
+  it('is not let go by a watch that has its namespace as not enforced, but by the end of its EncCluster', async () => {
+    const { isReady, namespaces, inForce } = stand();
+    namespaces.set('payments', { 'enc.metanode.io/enforced': 'not yet' });
+    await expect(isReady('first')).rejects.toThrow('does not see the labels on namespace payments');
+    inForce.set = aPolicySet({ clusters: [] });
+    expect(await isReady('first')).toBe(true);
   });
 
   it('waits again when the policies have changed', async () => {

@@ -6,7 +6,7 @@ import { isCut } from '../../api/labels.js';
 import { enforcedByNetwork } from '../../api/networkEnforces.js';
 import { hashOfJson } from '../../chain/client/hashOfJson.js';
 import type { ChainClient } from '../../chain/client/types.js';
-import { enforcingCluster } from '../../policy/enforcingCluster.js';
+import { enforcingCluster, isStillEnforced } from '../../policy/enforcingCluster.js';
 import type { AdmissionFacts, PolicySet } from '../../policy/types.js';
 import type { Trace } from '../journal/deed.js';
 import type { Doable, Journal } from '../journal/journal.js';
@@ -224,9 +224,12 @@ export class NetworkReconciler implements Reconciler {
     const facts = await admissions.of(metadata.uid);
     const set = client.policySet();
     const labels = namespaceLabels(metadata.namespace);
-    if (!facts?.data || !facts.pod || (labels && enforcingCluster(set, { name: metadata.namespace, labels }) === null)) return true;
+    if (!facts?.data || !facts.pod) return true;
     if (!labels) throw new NetworkPolicyPending(`the operator has not heard of namespace ${metadata.namespace} yet`);
-    return gate.lets(metadata, this.#bookOf(set).of(facts), set);
+    if (enforcingCluster(set, { name: metadata.namespace, labels }) !== null) return gate.lets(metadata, this.#bookOf(set).of(facts), set);
+    // The watch lags, or the labels are about to be put back.
+    if (isStillEnforced(set, facts)) throw new NetworkPolicyPending(`the operator does not see the labels on namespace ${metadata.namespace} that the pod was admitted under`);
+    return true;
   }
 
   /** Before a pod is labelled: so that it is cut off from the moment on at which it is. */

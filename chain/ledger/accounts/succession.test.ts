@@ -52,6 +52,8 @@ it.each<[string, () => TransactionResult]>([
   ['a bond', () => chain.run('bank', 'stake.bond', { account: of('processor'), name: 'x', amount: BPI })],
   ['a lawsuit', () => chain.run('bank', 'case.open', claim)],
   ['a role', () => chain.propose({ kind: 'AccountRoles', account: of('processor'), roles: ['party'] })],
+  ['a second heir', () => chain.propose({ kind: 'AccountRoles', account: of('second'), roles: ['party'], replaces: of('processor') })],
+  ['another’s account', () => chain.propose({ kind: 'AccountRoles', account: of('processor'), roles: ['party'], replaces: of('bank') })],
   ['an agreement under another name', () => {
     const parties = [['bank', 'bank'], ['renamed', 'processor']].map(([name, key]) => ({ name: name!, role: 'party', publicKey: of(key!) }));
     const spec = agreementSpec({ parties });

@@ -2,7 +2,7 @@
 import { parseJson } from '../../../../crypto/parseJson.js';
 import type { ProposalContent } from '../../../governanceTypes.js';
 import { stateKeys, type AccountRecord } from '../../../types.js';
-import { mustNotBeReplaced } from '../../accounts/heirOf.js';
+import { heirOf, mustNotBeReplaced } from '../../accounts/heirOf.js';
 import { accountOf } from '../../accounts/money.js';
 import { takeOver } from '../../accounts/succession.js';
 import { Refusal } from '../../ledgerError.js';
@@ -18,7 +18,9 @@ type Content = ProposalContent<'AccountRoles'>;
 function check(state: Overlay, block: BlockContext, { account, replaces }: Content): void {
   if (protocolAt(state, block.height) < 2) throw new Refusal('InvalidProposal', 'content.kind: AccountRoles is of protocol version 2; vote for that first, as a SecurityPatch');
   accountOf(state, replaces ?? account);
-  if (replaces === undefined) mustNotBeReplaced(state, 'content.account', account);
+  // What it had is with its heir, who would keep it, and lose whatever bars the old key.
+  if (replaces !== undefined) mustNotBeReplaced(state, 'content.replaces', replaces);
+  if (heirOf(state, account) !== replaces) mustNotBeReplaced(state, 'content.account', account);
   if (replaces === account) throw new Refusal('InvalidProposal', `content.replaces: ${replaces} is the account itself; leave it out`);
   const validators = [...validatorsInForce(state, block), ...latestSet(state).set.validators];
   if (validators.some(({ ed25519PublicKey }) => ed25519PublicKey === replaces))
