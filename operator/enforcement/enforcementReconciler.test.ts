@@ -60,6 +60,17 @@ it.each<[string, () => Promise<object>, number]>([
   expect(admittedIn).toHaveBeenCalledTimes(told);
 });
 
+it.each([['is removed', { [LABELS.enforced]: 'true' }, 1], ['stays where only the watch has its namespace as enforced', {}, 0]])('a pod without a certificate %s', async (_, labels, removals) => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const api = { get: async () => ({ items: [{ metadata: { labels } }] }), delete: vi.fn(async () => undefined) };
+  const { pass } = stand('app:1', taken, { admissions: { of: async () => undefined }, api });
+  await pass();
+  vi.advanceTimersByTime(5_000);
+  await pass();
+  expect(api.delete).toHaveBeenCalledTimes(removals);
+});
+
 it('a pod of which only an outline is known is removed, for it cannot be judged', async () => {
   const { pod, running, record, pass } = stand('app:1', taken);
   running.put(outlineOf(pod));

@@ -3,7 +3,7 @@ import { boundedCache } from '../../api/boundedCache.js';
 import { isCut, RUNTIME_LABELS } from '../../api/labels.js';
 import type { ReceiptReference } from '../../api/index.js';
 import type { ChainClient, FinalisedResult } from '../../chain/client/types.js';
-import { enforcingCluster, isStillEnforced } from '../../policy/enforcingCluster.js';
+import { enforcingCluster } from '../../policy/enforcingCluster.js';
 import { faultAndCure } from '../../policy/message.js';
 import type { AdmissionFacts } from '../../policy/types.js';
 import { guard } from '../../policy/violation.js';
@@ -24,6 +24,7 @@ import type { ClusterDns } from './clusterDns.js';
 import { changedSince } from './changedSince.js';
 import { decide, STOP_WITHIN_S, TEMPLATE_HASHES, type Seen, type Step } from './decide.js';
 import { asksForNode, judge, type Judgement, type RunningPod } from './judge.js';
+import { namespaceNow } from './namespaceNow.js';
 import type { NetworkPolicy } from './networkPolicies.js';
 import type { NodeRegions } from './nodeRegions.js';
 import { openedBy } from './openedBy.js';
@@ -118,10 +119,11 @@ export class EnforcementReconciler implements Reconciler {
     return judge(set, { ...running, openedByGlass: await this.sources.decisions.openedByGlass(pod) });
   }
 
+  /** It was let in under an EncCluster that is still there, in a namespace that this one would still enforce. */
   async #tellOfEscape({ metadata: { uid, name, namespace } }: Pod): Promise<void> {
     const { admissions, api, client, admittedIn } = this.sources;
     const facts = admissions.known(uid);
-    if (!facts || !isStillEnforced(client.policySet(), facts)) return;
+    if (!facts?.cluster || enforcingCluster(client.policySet(), facts.namespace) !== facts.cluster) return;
     // The watch of pods may lag: this one went with its namespace, and another has the name.
     const live = await ifThere(api.get<Pod>(RESOURCES.Pod.path(name, namespace)));
     if (live?.metadata.uid === uid) admittedIn(facts.namespace);
@@ -192,6 +194,9 @@ export class EnforcementReconciler implements Reconciler {
     const now = performance.now();
     if (first === undefined) this.#suspects.set(uid, now);
     if (first === undefined || now - first < LOOK_TWICE_MS) return { quiet: 'no certified decision is seen for it yet', againMs: LOOK_TWICE_MS };
+    // The watch may still have a former namespace of that name.
+    const live = await namespaceNow(this.sources.api, namespace);
+    if (live && enforcingCluster(this.sources.client.policySet(), { name: namespace, labels: live.metadata.labels ?? {} }) === null) return { quiet: 'its namespace is not enforced by now', againMs: LOOK_TWICE_MS };
     const judgement = stopped('NotCertified', `pod ${namespace}/${name} runs on ${pod.spec.nodeName} without a certified decision`);
     return this.#act(pod, judgement, await this.#decide(pod, judgement));
   }

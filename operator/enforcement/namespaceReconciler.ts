@@ -10,6 +10,7 @@ import type { Informer } from '../../kube/informer.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
 import { isKubeError } from '../../kube/kubeError.js';
 import { RESOURCES, type KubeObject } from '../../kube/kubeObject.js';
+import { namespaceNow } from './namespaceNow.js';
 
 type Labels = Readonly<Record<string, string>>;
 
@@ -56,16 +57,11 @@ export class NamespaceReconciler implements Reconciler {
   async reconcile(name: string): Promise<PassResult> {
     const escapedFrom = ({ metadata }: KubeObject) => this.#escaped(name, metadata.uid, metadata.labels ?? {});
     const copy = this.sources.namespaces.get(name);
-    const live = copy && escapedFrom(copy).length > 0 ? await this.#read(name) : copy;
-    if (!live) return { quiet: 'it is gone' };
+    if (!copy) return { quiet: 'it is gone' };
+    // Before a receipt accuses anybody: the watch may not have told yet of the labels that a pod was admitted under.
+    const live = escapedFrom(copy).length > 0 ? ((await namespaceNow(this.sources.api, name)) ?? copy) : copy;
     const escaped = escapedFrom(live);
     return escaped.length > 0 ? this.#putBack(live, this.#lawful.get(name)!.labels, escaped) : { quiet: 'nothing speaks against its labels' };
-  }
-
-  /** Before a receipt accuses anybody: the watch may not have told yet of the labels that a pod was admitted under. By a list, for its role has no `get`. */
-  async #read(name: string): Promise<KubeObject | undefined> {
-    const { items: [live] } = await this.sources.api.get<{ items: KubeObject[] }>(RESOURCES.Namespace.collection, { fieldSelector: `metadata.name=${name}` });
-    return live && { ...live, apiVersion: 'v1', kind: 'Namespace' };
   }
 
   #escaped(name: string, uid: string | undefined, labels: Labels): string[] {

@@ -1,7 +1,7 @@
 // Holds a pod back from its node until the NetworkPolicies of its namespace answer for its flows: Kubernetes lets a pod that none selects send anywhere.
 import type { PolicySet } from '../../policy/types.js';
 
-/** By question (networkReconciler.ts): null where its answer is in force, else why the NetworkPolicy could not be written. */
+/** By question (flowQuestions.ts): null where its answer is in force, else why the NetworkPolicy could not be written. */
 export type Written = Map<string, string | null>;
 
 export class NetworkPolicyPending extends Error {

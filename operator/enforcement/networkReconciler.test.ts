@@ -208,8 +208,7 @@ describe('what somebody does to keep NetworkPolicies from being put right', () =
 });
 
 describe('a pod that is to be bound', () => {
-  const namespace = { name: 'payments', labels: { [LABELS.enforced]: 'true' } };
-  const admitted = { first: someFacts({ time: NOON, namespace }), second: someFacts({ time: NOON }), open: someFacts({ time: NOON, data: { classification: 'Public' } }) };
+  const admitted = { first: someFacts({ time: NOON }), second: someFacts({ time: NOON }), open: someFacts({ time: NOON, data: { classification: 'Public' } }) };
   function stand() {
     const started = start(undefined, admitted);
     const isReady = (uid: string) => {
@@ -228,12 +227,39 @@ describe('a pod that is to be bound', () => {
     expect([await isReady('first'), await isReady('second'), gated.passes]).toEqual([true, true, ['payments']]);
   });
 
-  it('is not let go by a watch that has its namespace as not enforced, but by the end of its EncCluster', async () => {
-    const { isReady, namespaces, inForce } = stand();
-    namespaces.set('payments', { 'enc.metanode.io/enforced': 'not yet' });
-    await expect(isReady('first')).rejects.toThrow('does not see the labels on namespace payments');
-    inForce.set = aPolicySet({ clusters: [] });
-    expect(await isReady('first')).toBe(true);
+  it('waits while its namespace’s labels, or its EncCluster, have not been heard of', async () => {
+    const [labels, cluster] = [stand(), stand()];
+    labels.namespaces.set('payments', { 'enc.metanode.io/enforced': 'not yet' });
+    cluster.inForce.set = aPolicySet({ clusters: [] });
+    for (const { isReady } of [labels, cluster]) await expect(isReady('first')).rejects.toThrow('does not see namespace payments enforced');
+  });
+
+  it('does not count on a NetworkPolicy that was removed, though the watch still has it', async () => {
+    const { isReady, pass, running, policies, watched } = stand();
+    await isReady('first');
+    await pass();
+    watched.policies = new Map(policies);
+    running.remove('first');
+    await pass();
+    expect([policies.size, await isReady('second')]).toEqual([0, false]);
+    await pass();
+    expect([policies.size, await isReady('second')]).toEqual([1, true]);
+  });
+
+  it.each([['answered', false], ['not answered', true]])('nor on what the watch has from before a write that was %s', async (_, isLost) => {
+    const { isReady, pass, policies, watched, inForce, api } = stand();
+    await isReady('first');
+    await pass();
+    const specs = (some: typeof policies) => [...some.values()].map(({ spec }) => spec);
+    const { patch } = api;
+    watched.policies = new Map(policies);
+    inForce.set = aPolicySet({ rules: [aTrafficRule('abroad', { light: 'Green', destination: { regions: ['US'] } })] });
+    if (isLost) api.patch = (...sent) => patch(...sent).then(() => Promise.reject(new KubeError('Timeout', 0, 'no answer')));
+    await (isLost ? expect(pass()).rejects.toThrow('no answer') : pass());
+    expect(specs(policies)).not.toEqual(specs(watched.policies));
+    [api.patch, inForce.set] = [patch, aPolicySet()];
+    await pass();
+    expect(specs(policies)).toEqual(specs(watched.policies));
   });
 
   it('waits again when the policies have changed', async () => {
@@ -275,6 +301,19 @@ describe('a pod that is to be bound', () => {
     await pass();
     expect([gated.woken, await isReady('first')]).toEqual([['first', 'open', 'first'], true]);
   });
+});
+
+it('stays while the API server has a pod with the label, or does not tell, however late the watch of pods is', async () => {
+  const { reconciler, label, cuts, unseen, api } = start();
+  const later = async () => (vi.advanceTimersByTime(10_000), [await reconciler.reconcile('payments'), cuts().length]);
+  label(false);
+  await reconciler.cutOff('payments');
+  vi.spyOn(api, 'get').mockRejectedValueOnce(new KubeError('Timeout', 0, 'no answer'));
+  expect(await later()).toMatchObject([{ againMs: 10_000 }, 1]);
+  unseen.push({});
+  expect(await later()).toMatchObject([{ againMs: 10_000 }, 1]);
+  unseen.pop();
+  expect(await later()).toEqual([{ receiptId: 'r' }, 0]);
 });
 
 it('goes when no label came', async () => {

@@ -2,34 +2,31 @@
 import { isDeepStrictEqual } from 'node:util';
 import { boundedCache } from '../../api/boundedCache.js';
 import type { EncCluster } from '../../api/index.js';
-import { isCut } from '../../api/labels.js';
+import { isCut, RUNTIME_LABELS } from '../../api/labels.js';
 import { enforcedByNetwork } from '../../api/networkEnforces.js';
-import { hashOfJson } from '../../chain/client/hashOfJson.js';
 import type { ChainClient } from '../../chain/client/types.js';
-import { enforcingCluster, isStillEnforced } from '../../policy/enforcingCluster.js';
-import type { AdmissionFacts, PolicySet } from '../../policy/types.js';
+import { enforcingCluster } from '../../policy/enforcingCluster.js';
+import type { PolicySet } from '../../policy/types.js';
 import type { Trace } from '../journal/deed.js';
 import type { Doable, Journal } from '../journal/journal.js';
 import type { Informer } from '../../kube/informer.js';
 import type { PassResult, Reconciler } from '../runtime/controller.js';
-import { describeError } from '../../kube/describeError.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
 import { isKubeError, isOfObject, isTooLarge, KubeError } from '../../kube/kubeError.js';
-import { keyOf, RESOURCES, type Pod } from '../../kube/kubeObject.js';
+import { keyOf, RESOURCES, within, type KubeList, type Pod } from '../../kube/kubeObject.js';
 import type { OperatorMetrics } from '../runtime/metrics.js';
 import { serverSideApply } from '../../kube/serverSideApply.js';
 import { mergePatch } from '../runtime/statusWriter.js';
-import { TimeSlices } from '../runtime/timeSlices.js';
-import { noticeOf, senderOf, type Notice, type Sender } from '../notices/notice.js';
+import type { Notice } from '../notices/notice.js';
 import { nextLate, readOwed, toldOf, type NoticeBook, type Owed } from '../notices/noticeBook.js';
 import { isOver } from '../scheduler/decide.js';
 import type { AdmissionBook } from './admissionBook.js';
 import type { ClusterDns } from './clusterDns.js';
-import { NetworkPolicyPending, type NetworkGate, type Written } from './networkGate.js';
-import { answerTo, CUT_POLICY, cutPolicy, flowsPolicyName, labelsAskedFor, LIGHTS_ANNOTATION, nextEnd, nextWindow, NOTICES_ANNOTATION, wantedPolicies, type Answer, type Group, type How, type NetworkPolicy } from './networkPolicies.js';
+import { answered, QuestionBook, writtenOf, type Question, type Questions } from './flowQuestions.js';
+import { NetworkPolicyPending, type NetworkGate } from './networkGate.js';
+import { CUT_POLICY, cutPolicy, LIGHTS_ANNOTATION, nextEnd, nextWindow, NOTICES_ANNOTATION, wantedPolicies, type NetworkPolicy } from './networkPolicies.js';
 import { OpenCuts } from './openCuts.js';
 import { cuts } from './openedBy.js';
-import { relabelled, withLabels } from './podLabels.js';
 import type { RunningPods } from './runningPods.js';
 
 export interface NetworkSources {
@@ -73,97 +70,9 @@ function changeOf(code: Change['code'], policy: NetworkPolicy, trace: Pick<Trace
   };
 }
 
-/** Pods that ask the same are answered alike; `asked`: keys of the labels that matter. Without them an expression may read anything of the pod and its data, and who made it. */
-function questionOf({ data, pod, user }: AdmissionFacts, asked: ReadonlySet<string> | undefined): string {
-  const sender = asked ? [...asked].map((key) => pod!.labels[key] ?? null) : [pod, user, data!.destinationRegions];
-  // Hashed: a Map compares a key of over 16 KiB with all others of its length.
-  return hashOfJson(JSON.stringify([data!.classification, data!.sourceRegion, data!.operationType, sender, data!.regulations, data!.agreements]));
-}
-
-/** Each pod's question is the same until the policies change, and a busy namespace asks for all of them every moment. */
-class QuestionBook {
-  readonly #questions = new WeakMap<AdmissionFacts, string>();
-  readonly #relabelled = new WeakMap<Pod, AdmissionFacts[]>();
-  readonly #asked: ReadonlySet<string> | undefined;
-
-  constructor(readonly set: PolicySet) {
-    this.#asked = labelsAskedFor(set);
-  }
-
-  of(facts: AdmissionFacts): string {
-    const known = this.#questions.get(facts);
-    if (known !== undefined) return known;
-    const question = questionOf(facts, this.#asked);
-    this.#questions.set(facts, question);
-    return question;
-  }
-
-  /** What it was admitted with, and that with the labels that it has if somebody changed them: no later label opens a flow, and one may close it. */
-  askedBy(pod: Pod, facts: AdmissionFacts): AdmissionFacts[] {
-    let later = this.#relabelled.get(pod);
-    if (!later) {
-      const labels = relabelled(pod, facts.pod!.labels);
-      this.#relabelled.set(pod, (later = isDeepStrictEqual(labels, facts.pod!.labels) ? [] : [withLabels(facts, labels)]));
-    }
-    return [facts, ...later];
-  }
-}
-
-interface Question {
-  /** Of those who ask it, the one that came first: its time is up first. */
-  first: AdmissionFacts;
-  askers: [Pod, AdmissionFacts][];
-}
-interface Questions {
-  group: Pick<Group, 'classification' | 'sourceRegion'>;
-  questions: Map<string, Question>;
-}
 interface Applied {
   content: object;
   version: string | undefined;
-}
-interface Answers {
-  group: Group;
-  notices: Notice[];
-}
-
-/** What became of each question; `faults`: by the name of a NetworkPolicy, why it could not be written. */
-function writtenOf(asked: readonly Questions[], faults: ReadonlyMap<string, unknown>): Written {
-  const written: Written = new Map();
-  for (const { group, questions } of asked) {
-    const name = flowsPolicyName(group);
-    const fault = faults.has(name) ? `NetworkPolicy ${name}, which says where the pod may send, cannot be written: ${describeError(faults.get(name)).message}` : null;
-    for (const question of questions.keys()) written.set(question, fault);
-  }
-  return written;
-}
-
-/** Whose pods ask it, one for each kind and name. */
-function sendersOf({ askers }: Question): Sender[] {
-  const senders = new Map<string, Sender>();
-  for (const sender of askers.flatMap(([pod, { time }]) => (isOver(pod) ? [] : [senderOf(pod, time)]))) {
-    const key = `${sender.kind}/${sender.name}`;
-    const first = senders.get(key);
-    if (!first || sender.admitted < first.admitted) senders.set(key, sender);
-  }
-  return [...senders.values()];
-}
-
-async function answered(asked: readonly Questions[], namespace: AdmissionFacts['namespace'], set: PolicySet, how: How): Promise<Answers[]> {
-  const groups: Answers[] = [];
-  const slices = new TimeSlices();
-  for (const { group, questions } of asked) {
-    const answers: Answer[] = [];
-    const notices: Notice[] = [];
-    for (const question of questions.values()) {
-      const answer = await slices.run(() => answerTo({ ...question.first, namespace }, set, how));
-      answers.push(answer);
-      const senders = answer.tell.length > 0 ? sendersOf(question) : [];
-      for (const told of answer.tell) for (const sender of senders) notices.push(noticeOf({ ...told, ...group, sender }));
-    }
-    groups.push({ group: { ...group, answers }, notices });
-  }
-  return groups;
 }
 
 const noticesOf = ({ metadata }: NetworkPolicy) => metadata.annotations?.[NOTICES_ANNOTATION];
@@ -180,9 +89,11 @@ export class NetworkReconciler implements Reconciler {
   readonly name = 'NetworkPolicy';
   /** By namespace and name: as last applied, and its resourceVersion then. What differs from it was changed by somebody else. */
   readonly #applied = boundedCache<Map<string, Applied>>(REMEMBERED);
+  /** By namespace/name, what was sent since a policy was last applied: the watch may still have it as it was before. */
+  readonly #sent = boundedCache<'write' | 'removal'>(REMEMBERED);
   /** Namespaces in which a pod is about to be labelled, so that their cut stays until then; ms since the epoch. */
   readonly #cutting = new Map<string, number>();
-  /** By namespace, the removal of its cut, of which the watch may not have told yet. */
+  /** By namespace, the removal of its cut, which may be under way. */
   readonly #uncutting = boundedCache<Promise<unknown>>(REMEMBERED, { ttl: LABELLED_WITHIN_MS });
   readonly #openCuts = new OpenCuts();
   #book: QuestionBook | undefined;
@@ -203,7 +114,7 @@ export class NetworkReconciler implements Reconciler {
     const changes = unwanted.slice(0, MOST_REMOVED).map((policy) => this.#removal(policy));
     // Each by itself: whoever keeps one from being made or removed, as by a quota, keeps no other.
     for (const policy of wanted.policies) {
-      const change = this.#changeTo(policy, this.#live(policy));
+      const change = this.#changeTo(policy);
       if (change) changes.push(change);
       else await this.#keep(policy).catch((error: unknown) => faults.set(policy.metadata.name, error));
     }
@@ -226,10 +137,9 @@ export class NetworkReconciler implements Reconciler {
     const labels = namespaceLabels(metadata.namespace);
     if (!facts?.data || !facts.pod) return true;
     if (!labels) throw new NetworkPolicyPending(`the operator has not heard of namespace ${metadata.namespace} yet`);
-    if (enforcingCluster(set, { name: metadata.namespace, labels }) !== null) return gate.lets(metadata, this.#bookOf(set).of(facts), set);
-    // The watch lags, or the labels are about to be put back.
-    if (isStillEnforced(set, facts)) throw new NetworkPolicyPending(`the operator does not see the labels on namespace ${metadata.namespace} that the pod was admitted under`);
-    return true;
+    // The watch or the policies lag, or the labels are about to be put back.
+    if (enforcingCluster(set, { name: metadata.namespace, labels }) === null) throw new NetworkPolicyPending(`the operator does not see namespace ${metadata.namespace} enforced, as it was when the pod was admitted`);
+    return gate.lets(metadata, this.#bookOf(set).of(facts), set);
   }
 
   /** Before a pod is labelled: so that it is cut off from the moment on at which it is. */
@@ -237,10 +147,9 @@ export class NetworkReconciler implements Reconciler {
     this.#cutting.set(namespace, this.sources.now() + LABELLED_WITHIN_MS);
     const policy = cutPolicy(namespace);
     this.seen(policy);
-    const removal = this.#uncutting.get(namespace);
-    await removal;
+    await this.#uncutting.get(namespace);
     // The pod's receipt tells of it.
-    await (this.#changeTo(policy, removal ? undefined : this.#live(policy))?.do() ?? this.#keep(policy));
+    await (this.#changeTo(policy)?.do() ?? this.#keep(policy));
     this.#openCuts.settled(namespace, this.sources.now());
   }
 
@@ -273,7 +182,7 @@ export class NetworkReconciler implements Reconciler {
   }
 
   async #wanted(namespace: string, set: PolicySet): Promise<{ policies: NetworkPolicy[]; asked: Questions[]; nextEnd: number | undefined }> {
-    const { running, namespaceLabels, encClusters } = this.sources;
+    const { namespaceLabels, encClusters } = this.sources;
     const labels = namespaceLabels(namespace) ?? {};
     const cluster = enforcingCluster(set, { name: namespace, labels });
     if (cluster === null) {
@@ -286,12 +195,23 @@ export class NetworkReconciler implements Reconciler {
     const answers = await answered(asked, { name: namespace, labels }, set, { time, elsewhere });
     const owed = this.#owed(namespace, answers.flatMap(({ notices }) => notices), time);
     const groups = answers.map(({ group }) => ({ ...group, told: toldOf(owed.filter(({ notice }) => notice.classification === group.classification && notice.sourceRegion === group.sourceRegion), time) }));
-    const cutting = this.#cutting.get(namespace) ?? 0;
-    const isCutting = cutting > this.sources.now();
-    if (!isCutting) this.#cutting.delete(namespace);
-    const anyCut = isCutting || running.inNamespace(namespace).some(isCut);
-    const ends = [nextEnd(groups, time), nextLate(owed, time), groups.length > 0 ? nextWindow(set, time) : undefined, isCutting ? cutting : undefined].filter((end) => end !== undefined);
+    const anyCut = await this.#needsCut(namespace);
+    const ends = [nextEnd(groups, time), nextLate(owed, time), groups.length > 0 ? nextWindow(set, time) : undefined, this.#cutting.get(namespace)].filter((end) => end !== undefined);
     return { policies: wantedPolicies(namespace, groups, anyCut, this.sources.dns), asked, nextEnd: ends.length > 0 ? Math.min(...ends) : undefined };
+  }
+
+  /** Only on the API server's word is a cut given up: a pod with the label is selected by no other policy, and the watch of pods may lag. */
+  async #needsCut(namespace: string): Promise<boolean> {
+    const { api, running, now } = this.sources;
+    const cut = cutPolicy(namespace);
+    if (this.#isCutting(cut)) return true;
+    this.#cutting.delete(namespace);
+    if (running.inNamespace(namespace).some(isCut)) return true;
+    if (!this.#live(cut) && !this.#appliedOf(cut)) return false;
+    const labelled = await api.get<KubeList<Pod>>(within(namespace, RESOURCES.Pod).collection, { labelSelector: `${RUNTIME_LABELS.cut}=true`, limit: 1 }).catch(() => undefined);
+    if (labelled?.items.length === 0 && !labelled.metadata.continue) return false;
+    this.#cutting.set(namespace, now() + LABELLED_WITHIN_MS);
+    return true;
   }
 
   /** Notices that the namespace's flows call for; those that wait are sent. */
@@ -364,28 +284,41 @@ export class NetworkReconciler implements Reconciler {
   }
 
   /** Undefined where it is as wanted. */
-  #changeTo(policy: NetworkPolicy, live: NetworkPolicy | undefined): Change | undefined {
+  #changeTo(policy: NetworkPolicy): Change | undefined {
     const { name, namespace = '' } = policy.metadata;
     const content = contentOf(policy);
-    if (live && isDeepStrictEqual(contentOf(live), content)) return undefined;
-    const before = this.#applied.get(namespace)?.get(name);
+    const live = this.#sent.get(keyOf(policy)) === 'removal' ? undefined : this.#live(policy);
+    if (live && isDeepStrictEqual(contentOf(live), content) && !this.#mayBeOther(policy)) return undefined;
+    const before = this.#appliedOf(policy);
     const isMend = before !== undefined && isDeepStrictEqual(before.content, content);
     const has = { metadata: { annotations: { [LIGHTS_ANNOTATION]: content.lights ?? null } }, spec: mergePatch(live?.spec ?? {}, policy.spec) };
     return changeOf(isMend ? 'Mended' : live ? 'Changed' : 'Made', policy, { unlessAt: [before?.version, live?.metadata.resourceVersion].filter((version) => version !== undefined), has }, async () => {
       const { resourceVersion: version } = (await this.#put(policy, live)).metadata;
       // It changed nothing: the watch has yet to tell of what was written last.
-      const isSame = this.#applied.get(namespace)?.get(name)?.version === version;
+      const isSame = this.#appliedOf(policy)?.version === version;
       this.#remember(policy, { content, version });
       if (isMend && !isSame && name === CUT_POLICY) this.#openCuts.mended(namespace);
       return !isSame;
     });
   }
 
+  /** By what was done from here, whatever the watch says. */
+  #mayBeOther(policy: NetworkPolicy): boolean {
+    const applied = this.#appliedOf(policy);
+    return this.#sent.has(keyOf(policy)) || (applied !== undefined && !isDeepStrictEqual(applied.content, contentOf(policy)));
+  }
+
+  #appliedOf({ metadata: { name, namespace = '' } }: NetworkPolicy): Applied | undefined {
+    return this.#applied.get(namespace)?.get(name);
+  }
+
   async #put(policy: NetworkPolicy, live: NetworkPolicy | undefined): Promise<NetworkPolicy> {
     const { name, namespace = '' } = policy.metadata;
+    this.#sent.set(keyOf(policy), 'write');
     try {
       const stored = await this.#takeAway(await this.#made(policy, live), policy);
       if (name === CUT_POLICY && !cuts(stored, this.sources.dns)) throw new KubeError('Forbidden', 403, `NetworkPolicy ${CUT_POLICY} is changed as it is written, as by a mutating webhook: exempt it`);
+      this.#sent.delete(keyOf(policy));
       return stored;
     } catch (error) {
       if (name === CUT_POLICY && isOfObject(error)) this.#countOpen(namespace);
@@ -397,8 +330,8 @@ export class NetworkReconciler implements Reconciler {
   /** Of one that is as wanted: who was told of the flows changes nothing about them. */
   async #keep(policy: NetworkPolicy): Promise<void> {
     const live = this.#live(policy)!;
-    const { metadata } = noticesOf(live) === noticesOf(policy) ? live : await this.#made(policy, live);
-    this.#remember(policy, { content: contentOf(policy), version: metadata.resourceVersion });
+    const written = noticesOf(live) === noticesOf(policy) ? undefined : await this.#made(policy, live);
+    this.#remember(policy, { content: contentOf(policy), version: written?.metadata.resourceVersion ?? this.#appliedOf(policy)?.version ?? live.metadata.resourceVersion });
   }
 
   #remember({ metadata: { name, namespace = '' } }: NetworkPolicy, applied: Applied): void {
@@ -434,6 +367,7 @@ export class NetworkReconciler implements Reconciler {
   async #remove(policy: NetworkPolicy): Promise<void> {
     const { name, namespace = '', uid, finalizers = [] } = policy.metadata;
     const path = RESOURCES.NetworkPolicy.path(name, namespace);
+    this.#sent.set(keyOf(policy), 'removal');
     try {
       // Held by one it would stay, and open for good what is closed: anybody may have made it, with our label.
       if (finalizers.length > 0) await this.#clear(policy, { finalizers: null });

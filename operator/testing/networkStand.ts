@@ -22,7 +22,10 @@ export function start(set = aPolicySet(), admitted: Record<string, AdmissionFact
   /** What the watch has told; the same as `policies` unless a test holds it back. */
   const watched = { policies };
   const others = new Map<string, NetworkPolicy>();
+  /** Pods with the label of a cut, of which the watch has not told. */
+  const unseen: object[] = [];
   const api = {
+    get: async () => ({ items: unseen, metadata: {} }),
     // As the API server does: fields that an apply does not state stay, those that a merge patch says are null go, and what changes nothing makes no new version.
     patch: async (path: string, type: string, sent: NetworkPolicy) => {
       const key = `payments/${path.split('/').at(-1)}`;
@@ -62,5 +65,5 @@ export function start(set = aPolicySet(), admitted: Record<string, AdmissionFact
     tell: (to: string) => told.push(to),
   } as unknown as NetworkSources);
   const label = (cut: boolean) => running.put({ metadata: { uid: 'p', name: 'p', namespace: 'payments', labels: cut ? { [RUNTIME_LABELS.cut]: 'true' } : {} }, spec: {} } as unknown as Pod);
-  return { api, reconciler, running, gated, inForce, namespaces, label, policies, others, watched, notices, told, keptOpen, cuts: () => [...policies.keys()].filter((key) => key === `payments/${CUT_POLICY}`) };
+  return { api, unseen, reconciler, running, gated, inForce, namespaces, label, policies, others, watched, notices, told, keptOpen, cuts: () => [...policies.keys()].filter((key) => key === `payments/${CUT_POLICY}`) };
 }
