@@ -4,7 +4,7 @@ import { estimateCost, MAX_EXPRESSION_COST, type CostEstimate, type Counting } f
 import { withOwnFunctions, type Functions } from './expressionFunctions.js';
 import { mistakeIn } from './expressionMistakes.js';
 import { nestingFault } from './expressionNesting.js';
-import { expressionFault, membersOf, variablesOf, type ExpressionFault } from './expressionRules.js';
+import { expressionFault, membersOf, readsAnyLabel, variablesOf, type ExpressionFault } from './expressionRules.js';
 import { firstLine, frugalRun } from './expressionRun.js';
 import { typeFault } from './expressionTypes.js';
 import { BOUNDS, contextOf, environments, type Bounds, type ExpressionInput, type ExpressionUse } from './expressionVariables.js';
@@ -18,8 +18,8 @@ export interface CompiledExpression {
   needsNode: 'region' | 'node' | null;
   /** It asks what only a pod has, as its containers or its size; its labels a flow's sender has too. */
   needsPod: boolean;
-  /** The pod's, which can be changed after its verdict. */
-  readsLabels: boolean;
+  /** Whether it may read one of these labels of the pod, which can be changed after its verdict. */
+  readsAnyLabel(keys: readonly string[]): boolean;
   /** Those in force, which change without the request. */
   readsAgreements: boolean;
   /** Where it does not say what it seems to; said where a policy is taken in, as the cost is. */
@@ -78,7 +78,7 @@ function compile(text: string, use: ExpressionUse, functions: Functions): Compil
     const constant = variables.size === 0;
     const ofPod = [...membersOf(parsed.ast, 'pod')];
     const run = functions === 'former' ? (input: ExpressionInput): unknown => parsed(contextOf(input)) : metered(environments[use].parse(text), (bounds) => estimateCost(parsed.ast, 'whole', bounds).steps);
-    return { ok: true, expression: { text, needsNode: nodeNeed(parsed.ast), needsPod: ofPod.some((member) => member !== 'labels'), readsLabels: ofPod.includes('labels') || ofPod.includes('pod'), readsAgreements: variables.has('agreements'), constant, mistake: mistakeIn(parsed.ast), whenFalse: constant && functions === 'own' ? 'it forbids everything that it matches' : `${text} does not hold`, cost: (counting, bounds) => estimateCost(parsed.ast, counting, bounds), holds: (input) => run(input) === true } };
+    return { ok: true, expression: { text, needsNode: nodeNeed(parsed.ast), needsPod: ofPod.some((member) => member !== 'labels'), readsAnyLabel: (keys) => readsAnyLabel(parsed.ast, keys), readsAgreements: variables.has('agreements'), constant, mistake: mistakeIn(parsed.ast), whenFalse: constant && functions === 'own' ? 'it forbids everything that it matches' : `${text} does not hold`, cost: (counting, bounds) => estimateCost(parsed.ast, counting, bounds), holds: (input) => run(input) === true } };
   } catch (error) {
     return refused(firstLine(error), positionOf(error));
   }

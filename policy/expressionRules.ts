@@ -64,6 +64,23 @@ export function membersOf(tree: ASTNode, variable: string): Set<string> {
   return members;
 }
 
+const isPodsLabels = (node: ASTNode): boolean => node.op === '.' && node.args[1] === 'labels' && node.args[0].op === 'id' && node.args[0].args === 'pod';
+
+/** Of `map.key`, `map["key"]` and `"key" in map`. */
+function lookupOf(node: ASTNode): { map: ASTNode; key: string } | undefined {
+  if (node.op === '.') return { map: node.args[0], key: node.args[1] };
+  if (node.op !== '[]' && node.op !== 'in') return undefined;
+  const [map, key] = node.op === '[]' ? node.args : [node.args[1], node.args[0]];
+  return key.op === 'value' && typeof key.args === 'string' ? { map, key: key.args } : undefined;
+}
+
+/** Whether it may read one of these labels of the pod: it names that, or does anything else with the labels than to look up keys that it names. */
+export function readsAnyLabel(tree: ASTNode, keys: readonly string[]): boolean {
+  const all = nodesOf(tree);
+  const ofOthers = all.flatMap((node) => lookupOf(node) ?? []).filter(({ map, key }) => isPodsLabels(map) && !keys.includes(key));
+  return membersOf(tree, 'pod').has('pod') || all.filter(isPodsLabels).length > ofOthers.length;
+}
+
 interface Written {
   syntax: RegExp;
   as: string;

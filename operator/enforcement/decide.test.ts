@@ -24,6 +24,7 @@ const movedFor = (ms: number) =>
 const moved = movedFor(0);
 const cutMeanwhile = pod('old', { labels: { [RUNTIME_LABELS.moving]: 'rs', [RUNTIME_LABELS.cut]: 'true' }, owned: [] });
 const apart = (one: Pod): Pod => ({ ...one, spec: { ...one.spec, affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [{ topologyKey: 'zone' }] } } } });
+const gated: Pod = { ...pod('new', { ready: false }), spec: { schedulingGates: [{ name: 'kueue.x-k8s.io/admission' }] } };
 const onNodesNetwork = (): Pod => ({ ...pod('a'), spec: { nodeName: 'us-1', hostNetwork: true } });
 const goes = (deletionGracePeriodSeconds: number) => pod('a', { more: { deletionTimestamp: 'now', deletionGracePeriodSeconds } });
 
@@ -54,6 +55,8 @@ describe('decide', () => {
     ['keeps it when that has a node', step(apart(cutMeanwhile), 'migrate', [pod('new', { ready: false })]), { do: 'nothing' }],
     ['keeps it while it serves', step(apart(moved), 'migrate', [pod('new', { node: null, ready: false })]), { do: 'nothing' }],
     ['keeps one without anti-affinity', step(cutMeanwhile, 'migrate', [pod('new', { node: null, ready: false })]), { do: 'nothing' }],
+    ['removes one that is cut off while a queue holds back the pod in its place', step(cutMeanwhile, 'migrate', [gated]), { do: 'stop' }],
+    ['keeps it meanwhile for as long as it serves', step(moved, 'migrate', [gated]), { do: 'nothing' }],
     ['lets one that was cut off meanwhile serve again when it may', step(cutMeanwhile, 'none'), { do: 'restore' }],
     ['does not cut off one that may run again, however long its move takes', step(movedFor(MOVED_WITHIN_MS), 'none'), { do: 'nothing' }],
     ['lets them wait for their turn cut off', step(pod('a', { labels: { [RUNTIME_LABELS.cut]: 'true' } }), 'migrate', [cutMeanwhile]), { do: 'nothing', againMs: 30_000 }],

@@ -71,9 +71,12 @@ function inPlaceOf(moved: Pod, own: readonly Pod[]): Pod | undefined {
   return own.find((one) => isServing(one) && !before.has(one.metadata.uid));
 }
 
-/** Cut off, it serves nobody, and its anti-affinity may close the only zone that is left for the pod in its place. */
-const isInTheWay = (moved: Pod, own: readonly Pod[]): boolean =>
-  isCut(moved) && Boolean((moved.spec as PodSpecLike).affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.length) && own.some((one) => stays(one) && one.spec.nodeName === undefined);
+/** Cut off, it serves nobody. Its anti-affinity may close the only zone that is left for the pod in its place, and a queue may hold that back for the quota that it uses. */
+function whyInTheWay(moved: Pod, own: readonly Pod[]): string | undefined {
+  const waiting = isCut(moved) ? own.filter((one) => stays(one) && one.spec.nodeName === undefined) : [];
+  if (waiting.length > 0 && (moved.spec as PodSpecLike).affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.length) return 'must be away from it';
+  return waiting.some(({ spec }) => spec.schedulingGates?.length) ? 'has scheduling gates, which may wait for what it uses' : undefined;
+}
 
 /** The pods that a ReplicaSet has, and those that are being moved from it, in the order in which that began. */
 function podsOf(controller: string, neighbours: readonly Pod[]): { own: Pod[]; underWay: Pod[] } {
@@ -98,7 +101,8 @@ function moving(controller: string, seen: Seen): Step {
 
 function unreplaced(seen: Seen, own: readonly Pod[]): Step {
   const { pod, judgement, now } = seen;
-  if (judgement.remedy === 'migrate' && isInTheWay(pod, own)) return { do: 'stop', why: 'it is cut off, and the pod in its place must be away from it' };
+  const why = judgement.remedy === 'migrate' ? whyInTheWay(pod, own) : undefined;
+  if (why) return { do: 'stop', why: `it is cut off, and the pod in its place ${why}` };
   if (judgement.remedy === 'cut' || (isViolating(judgement) && isLate(pod, now))) return cut(seen);
   const lasts = now - sinceOf(pod);
   return { do: 'nothing', why: 'waiting until the pod in its place is placed and ready', ...(lasts < MOVED_WITHIN_MS ? { againMs: Math.min(NEXT_TURN_MS, MOVED_WITHIN_MS - lasts) } : {}) };

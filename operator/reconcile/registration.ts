@@ -40,7 +40,8 @@ export function cureAfterRestore({ kind = '', metadata: { name, namespace } }: K
   if (code !== 'StaleGeneration' && code !== 'GenerationConflict') return '';
   const offset = onLedger?.generation ?? generation;
   if (offset > MAX_OFFSET) return '. No offset gets past that: delete the object and create it anew';
-  const object = `${kind.toLowerCase()} ${name}${namespace ? ` -n ${namespace}` : ''}`;
+  // Kubernetes and Kueue have a kind Workload, too.
+  const object = `${kind === 'Workload' ? 'wl' : kind.toLowerCase()} ${name}${namespace ? ` -n ${namespace}` : ''}`;
   return `. If it is from a backup, or an operator's key was abused, see that its spec is the one that you want, then: kubectl annotate --overwrite ${object} ${GENERATION_OFFSET}=${offset}`;
 }
 

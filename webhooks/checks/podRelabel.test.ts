@@ -83,6 +83,24 @@ describe.each<[string, Partial<BisoRule>]>([
   it('wait until it has a node', async () => expect(await refusing()).toEqual(['NotPlacedYet']));
 });
 
+it.each([
+  ['"tier" in pod.labels && pod.labels["tier"] == "a" && has(pod.labels.tier)', false],
+  ['"queue" in pod.labels', true],
+  ['"tier" in pod.labels && pod.labels["queue"] == "a"', true],
+  ['has(pod.labels.queue)', true],
+  ['"qu" + "eue" in pod.labels', true],
+  ['size(pod.labels) > 3', true],
+  ['pod.labels.exists(key, key == "tier")', true],
+  ['[pod].exists(one, "tier" in one.labels)', true],
+  ['[pod.labels].exists(all, "tier" in all)', true],
+])('a label that a queue gives a pod without a node waits for a rule about nodes with %s: %s', async (reads, waits) => {
+  const rules = [aRule({ requirement: { expression: `node.region == "EU" || ${reads}` } })];
+  const context = testContext(new ScriptedChain(policySet({ policies: [aPolicy('places', { rules })] })));
+  const pod = (labels: Labels) => testPod({ metadata: { labels: { ...testPod().metadata!.labels, ...labels } } });
+  const facts = await checkPod(testRequest({ operation: 'UPDATE', oldObject: pod({}), object: pod({ queue: 'a' }) }), context);
+  expect(facts?.guards.map(({ name }) => name)).toEqual(waits ? ['NotPlacedYet'] : undefined);
+});
+
 it('refuses labels on which a rule that only audits cannot be evaluated, though the pod was against it before', async () => {
   const context = testContext(new ScriptedChain(policySet({ policies: [aPolicy('teams', { violationAction: 'audit', rules: [aRule({ requirement: { expression: 'pod.labels["team"] == "a"' } })] })] })));
   const pod = (labels: Labels) => testPod({ metadata: { uid: 'pod-uid', labels: { ...testPod().metadata!.labels, ...labels } } });

@@ -43,11 +43,13 @@ function newViolations(set: PolicySet, facts: AdmissionFacts, before: Labels, no
 
 /** A pod is placed by the labels that it was admitted with: until then, none may bring it under a rule about where it runs. */
 function undecided(set: PolicySet, facts: AdmissionFacts, before: Labels): Violation[] {
+  const after = facts.pod!.labels;
+  const changed = Object.keys({ ...before, ...after }).filter((key) => before[key] !== after[key]);
   const isAnew = ({ policy, rule: { match = {}, requirement }, expression: compiled }: CompiledBisoRule) => {
     const expression = compiled?.ok ? compiled.expression : undefined;
     const isAboutPlace = !anyRegion(requirement.regions) || match.nodeSelector !== undefined || Boolean(expression?.needsNode);
-    const isMatched = selects(match.podSelector, facts.pod!.labels) && selects(match.namespaceSelector, facts.namespace.labels);
-    return policy.spec.violationAction === 'reject_workload' && isAboutPlace && isMatched && (expression?.readsLabels === true || !selects(match.podSelector, before));
+    const isMatched = selects(match.podSelector, after) && selects(match.namespaceSelector, facts.namespace.labels);
+    return policy.spec.violationAction === 'reject_workload' && isAboutPlace && isMatched && (expression?.readsAnyLabel(changed) === true || !selects(match.podSelector, before));
   };
   return compilePolicySet(set).bisoRulesFor(facts, facts.data!).filter(isAnew).map(({ policy, rule }) =>
     guard('NotPlacedYet', `the labels bear on where BisoPolicy ${policy.name}/${rule.name} lets the pod run, and it is on no committed node`, 'change them when it is placed, or make a new pod with them'));
