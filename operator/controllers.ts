@@ -218,7 +218,7 @@ export function createControllers(parts: Parts) {
       namespaceReconciler.remember(name, labels);
       namespaces.queue.add(name);
     },
-    cutOff: (namespace) => networkReconciler.cutOff(namespace),
+    cutOff: (namespace, label) => networkReconciler.cutOff(namespace, label),
     isKeptOpen: (namespace) => networkReconciler.isKeptOpen(namespace),
     found: report,
   });

@@ -46,7 +46,7 @@ async function stand(protocol = 2) {
       const found = [];
       for (const { admissions, decisions } of [fromBlocks, await lead()]) {
         const quiet = () => Promise.resolve();
-        const cluster = { api: { patch: quiet }, events: { record: quiet }, cutOff: quiet, namespaceLabels: () => podFacts().namespace.labels, networkPoliciesOf: () => [], isKeptOpen: () => false };
+        const cluster = { api: { patch: quiet }, events: { record: quiet }, cutOff: (_namespace: string, label: () => Promise<boolean>) => label(), namespaceLabels: () => podFacts().namespace.labels, networkPoliciesOf: () => [], isKeptOpen: () => false };
         const journal = journalTelling(async () => ({ transactionId: 'r' }));
         const sources = { ...cluster, client, journal, running, admissions, decisions, metrics: createMetrics(), regions: { of: async () => 'EU' }, found: quiet, now: () => now };
         await new EnforcementReconciler(sources as unknown as EnforcementSources).reconcile(uidOf(name));

@@ -34,6 +34,7 @@ function stand(image: string, tell: Tell, more: object = {}) {
     namespaceLabels: () => labels,
     networkPoliciesOf: () => [],
     isKeptOpen: () => false,
+    cutOff: (_namespace: string, label: () => Promise<boolean>) => label(),
     found: () => undefined,
     now: () => Date.now(),
     ...more,
@@ -91,7 +92,6 @@ it('its node is read where only the EncCluster asks for it', async () => {
     client: { policySet: () => aPolicySet({ clusters: [{ ...cluster, spec: { ...spec, attestation } }] }) },
     regions: { of: async () => 'EU', record: async () => aNode('eu-1') },
     api: { patch: async () => undefined },
-    cutOff: async () => undefined,
   });
   await pass();
   expect(record).toHaveBeenCalledWith(expect.anything(), expect.objectContaining({ reason: 'ConnectionTerminated', note: expect.stringContaining('Restricted data runs on eu-1, a node without a TPM quote') as string }));
@@ -133,7 +133,6 @@ it('what is too large to be cut off, or deleted, loses the label of its region a
   const { pass } = stand('app:1', taken, {
     client: { policySet: () => aPolicySet({ policies: [{ ...euOnly, spec: { ...euOnly.spec, violationAction: 'terminate_connection' } }] }) },
     regions: { of: async () => 'US' },
-    cutOff: async () => undefined,
     api: {
       patch: (_path: string, _type: string, { metadata: { labels } }: { metadata: { labels: object } }) => (Object.values(labels).includes(null) ? Promise.resolve(done.push(labels)) : full()),
       delete: () => (done.length === 0 ? full() : Promise.resolve(done.push('deleted'))),
@@ -151,7 +150,6 @@ it('what is to be moved is cut off where the API server does not let go of it, a
     client: { policySet: () => aPolicySet({ policies: [euOnly] }) },
     regions: { of: async () => 'US' },
     api: { patch },
-    cutOff: async () => undefined,
     now: () => NOON,
   });
   Object.assign(pod.metadata, { labels: { 'pod-template-hash': 'h' }, ownerReferences: [{ apiVersion: 'apps/v1', kind: 'ReplicaSet', name: 'shop', uid: 'rs', controller: true }] });
@@ -173,7 +171,6 @@ it.each([
     regions: { of: async () => 'US' },
     api: { patch, delete: async () => undefined },
     networkPoliciesOf: () => [{ metadata: { name: 'open' }, spec: { podSelector: {}, egress: [{}] } }],
-    cutOff: async () => undefined,
     now: () => NOON,
   });
   Object.assign(pod.metadata, { labels: { 'pod-template-hash': 'h', ...labels }, ownerReferences: [{ apiVersion: 'x.example/v1', kind: 'ReplicaSet', name: 'x', uid: 'a b', controller: true }] });
@@ -207,7 +204,6 @@ it.each([
     client: { policySet: () => aPolicySet({ policies: [euOnly] }) },
     regions: { of: async () => 'US' },
     api: { patch: () => new Promise(() => undefined), delete: async () => undefined },
-    cutOff: async () => undefined,
     now: () => NOON,
   });
   Object.assign(pod.metadata, metadata);
@@ -230,7 +226,6 @@ it.each([
     client: { policySet: () => aPolicySet({ policies: [euOnly] }) },
     regions: { of: async () => 'US' },
     api: { get, patch: async () => undefined },
-    cutOff: async () => undefined,
     now: () => NOON,
   });
   Object.assign(pod.metadata, { labels: { [RUNTIME_LABELS.moving]: 'rs' }, ownerReferences: [{ apiVersion: 'apps/v1', kind: 'ReplicaSet', name: 'shop', uid: 'rs' }] });

@@ -50,8 +50,8 @@ export interface EnforcementSources {
   admittedIn: (namespace: AdmissionFacts['namespace']) => void;
   /** Somebody opens again and again what is cut there. */
   isKeptOpen: (namespace: string) => boolean;
-  /** Makes sure that a pod which is labelled is cut off. */
-  cutOff: (namespace: string) => Promise<void>;
+  /** Makes sure that the pod which `label` labels is cut off. Settles as that. */
+  cutOff: (namespace: string, label: () => Promise<boolean>) => Promise<boolean>;
   /** The pod's judgement is another one. */
   found: (pod: Pod) => void;
   /** What time it is for the validators, ms since the epoch. */
@@ -266,7 +266,7 @@ export class EnforcementReconciler implements Reconciler {
         return removing(step.replacedBy ? `pod ${step.replacedBy.metadata.name} serves on ${step.replacedBy.spec.nodeName}` : 'its ReplicaSet wants no other in its place');
       case 'cut': {
         const { trace, do: label } = labelling({ [RUNTIME_LABELS.cut]: 'true' }, { annotations: step.annotations });
-        return { action: `cut all connections of pod ${name} by NetworkPolicy`, trace, do: () => this.sources.cutOff(namespace).then(() => this.#overtakings.during(uid, RUNTIME_LABELS.cut, label)) };
+        return { action: `cut all connections of pod ${name} by NetworkPolicy`, trace, do: () => this.sources.cutOff(namespace, () => this.#overtakings.during(uid, RUNTIME_LABELS.cut, label)) };
       }
       case 'restore':
         return { action: `let pod ${name} have connections again`, ...labelling({ [RUNTIME_LABELS.cut]: null }, { annotations: step.annotations }) };

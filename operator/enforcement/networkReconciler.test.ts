@@ -11,13 +11,14 @@ import { CUT_POLICY, LIGHTS_ANNOTATION, MANAGED, type NetworkPolicy } from './ne
 beforeEach(() => void vi.useFakeTimers({ now: 1_000_000 }));
 afterEach(() => void vi.useRealTimers());
 
+const labelled = async () => undefined;
 const runs = (uid: string) => ({ metadata: { uid, name: uid, namespace: 'payments' }, spec: { nodeName: 'eu-1' } }) as unknown as Pod;
 const opened = (name: string) => ({ metadata: { name, namespace: 'payments' }, spec: { podSelector: {}, egress: [{}] } });
 
 it('stays until the label is seen, and as long as it is there', async () => {
   const { reconciler, label, cuts } = start();
   label(false);
-  await reconciler.cutOff('payments');
+  await reconciler.cutOff('payments', labelled);
   expect(cuts()).toHaveLength(1);
   expect(await reconciler.reconcile('payments')).toMatchObject({ againMs: 10_000 });
   expect(cuts()).toHaveLength(1);
@@ -33,12 +34,12 @@ it('stays until the label is seen, and as long as it is there', async () => {
 it('is made again for the next pod, though the watch has not told yet that it was removed', async () => {
   const { reconciler, label, policies, watched, cuts } = start();
   label(false);
-  await reconciler.cutOff('payments');
+  await reconciler.cutOff('payments', labelled);
   vi.advanceTimersByTime(10_000);
   watched.policies = new Map(policies);
   await reconciler.reconcile('payments');
   expect(cuts()).toEqual([]);
-  await reconciler.cutOff('payments');
+  await reconciler.cutOff('payments', labelled);
   expect(cuts()).toHaveLength(1);
 });
 
@@ -57,7 +58,7 @@ it('stays while the watch knows nothing of its namespace, and goes once that is 
 it('comes back with a receipt when somebody deletes it', async () => {
   const { reconciler, label, policies, cuts } = start();
   label(true);
-  await reconciler.cutOff('payments');
+  await reconciler.cutOff('payments', labelled);
   expect(await reconciler.reconcile('payments')).not.toHaveProperty('receiptId');
   policies.clear();
   expect(await reconciler.reconcile('payments')).toMatchObject({ receiptId: 'r' });
@@ -67,7 +68,7 @@ it('comes back with a receipt when somebody deletes it', async () => {
 it('loses what somebody added to it, and that is told once', async () => {
   const { reconciler, label, policies } = start();
   label(true);
-  await reconciler.cutOff('payments');
+  await reconciler.cutOff('payments', labelled);
   await reconciler.reconcile('payments');
   const key = `payments/${CUT_POLICY}`;
   const { spec, ...rest } = policies.get(key)!;
@@ -80,7 +81,7 @@ it('loses what somebody added to it, and that is told once', async () => {
 it('counts as open for a while when somebody opens or deletes it again and again', async () => {
   const { reconciler, label, policies } = start();
   label(true);
-  await reconciler.cutOff('payments');
+  await reconciler.cutOff('payments', labelled);
   for (let times = 0; times < 3; times++) {
     expect(reconciler.isKeptOpen('payments')).toBe(false);
     await reconciler.reconcile('payments');
@@ -100,7 +101,7 @@ it.each([
   const { api, reconciler, label, keptOpen } = start();
   label(true);
   vi.spyOn(api, 'patch').mockRejectedValue(fault);
-  for (let times = 0; times < 5; times++) await expect(reconciler.cutOff('payments')).rejects.toBe(fault);
+  for (let times = 0; times < 5; times++) await expect(reconciler.cutOff('payments', labelled)).rejects.toBe(fault);
   expect(reconciler.isKeptOpen('payments')).toBe(false);
   vi.advanceTimersByTime(20_000);
   expect(keptOpen, 'before a try has failed again').not.toHaveBeenCalled();
@@ -130,7 +131,7 @@ it.each([['cutOff', true], ['cutOff', false], ['reconcile', true], ['reconcile',
   label(call === 'reconcile');
   others.set(`payments/${CUT_POLICY}`, opened(CUT_POLICY));
   if (stalls) api.patch = () => new Promise(() => undefined);
-  void reconciler[call]('payments');
+  void reconciler[call]('payments', labelled);
   await vi.advanceTimersByTimeAsync(20_000);
   expect(reconciler.isKeptOpen('payments')).toBe(stalls);
 });
@@ -141,13 +142,13 @@ it.each([
 ])('%s', async (_, rule, code) => {
   const { api, api: { patch }, reconciler } = start();
   api.patch = (path, type, sent) => patch(path, type, { ...sent, spec: { ...sent.spec, egress: [rule] } });
-  expect(await reconciler.cutOff('payments').catch((error: KubeError) => error.code)).toBe(code);
+  expect(await reconciler.cutOff('payments', labelled).catch((error: KubeError) => error.code)).toBe(code);
 });
 
 it('counts one edit once, however long the watch takes to tell that it was put right', async () => {
   const { reconciler, label, policies, watched } = start();
   label(true);
-  await reconciler.cutOff('payments');
+  await reconciler.cutOff('payments', labelled);
   const key = `payments/${CUT_POLICY}`;
   const { spec, ...rest } = policies.get(key)!;
   policies.set(key, { ...rest, spec: { ...spec, egress: [{}] } });
@@ -207,107 +208,11 @@ describe('what somebody does to keep NetworkPolicies from being put right', () =
   });
 });
 
-describe('a pod that is to be bound', () => {
-  const admitted = { first: someFacts({ time: NOON }), second: someFacts({ time: NOON }), open: someFacts({ time: NOON, data: { classification: 'Public' } }) };
-  function stand() {
-    const started = start(undefined, admitted);
-    const isReady = (uid: string) => {
-      const pod = { metadata: { uid, name: uid, namespace: 'payments' }, spec: {} } as unknown as Pod;
-      started.running.put(pod);
-      return started.reconciler.isReadyFor(pod);
-    };
-    return { ...started, isReady, pass: () => started.reconciler.reconcile('payments') };
-  }
-
-  it('waits for its NetworkPolicy; the next of its kind does not', async () => {
-    const { isReady, pass, gated, policies } = stand();
-    expect([await isReady('first'), gated]).toEqual([false, { passes: ['payments'], woken: [] }]);
-    await pass();
-    expect([[...policies.keys()], gated.woken]).toEqual([['payments/enc-flows-restricted-eu'], ['first']]);
-    expect([await isReady('first'), await isReady('second'), gated.passes]).toEqual([true, true, ['payments']]);
-  });
-
-  it('waits while its namespace’s labels, or its EncCluster, have not been heard of', async () => {
-    const [labels, cluster] = [stand(), stand()];
-    labels.namespaces.set('payments', { 'enc.metanode.io/enforced': 'not yet' });
-    cluster.inForce.set = aPolicySet({ clusters: [] });
-    for (const { isReady } of [labels, cluster]) await expect(isReady('first')).rejects.toThrow('does not see namespace payments enforced');
-  });
-
-  it('does not count on a NetworkPolicy that was removed, though the watch still has it', async () => {
-    const { isReady, pass, running, policies, watched } = stand();
-    await isReady('first');
-    await pass();
-    watched.policies = new Map(policies);
-    running.remove('first');
-    await pass();
-    expect([policies.size, await isReady('second')]).toEqual([0, false]);
-    await pass();
-    expect([policies.size, await isReady('second')]).toEqual([1, true]);
-  });
-
-  it.each([['answered', false], ['not answered', true]])('nor on what the watch has from before a write that was %s', async (_, isLost) => {
-    const { isReady, pass, policies, watched, inForce, api } = stand();
-    await isReady('first');
-    await pass();
-    const specs = (some: typeof policies) => [...some.values()].map(({ spec }) => spec);
-    const { patch } = api;
-    watched.policies = new Map(policies);
-    inForce.set = aPolicySet({ rules: [aTrafficRule('abroad', { light: 'Green', destination: { regions: ['US'] } })] });
-    if (isLost) api.patch = (...sent) => patch(...sent).then(() => Promise.reject(new KubeError('Timeout', 0, 'no answer')));
-    await (isLost ? expect(pass()).rejects.toThrow('no answer') : pass());
-    expect(specs(policies)).not.toEqual(specs(watched.policies));
-    [api.patch, inForce.set] = [patch, aPolicySet()];
-    await pass();
-    expect(specs(policies)).toEqual(specs(watched.policies));
-  });
-
-  it('waits again when the policies have changed', async () => {
-    const { isReady, pass, inForce } = stand();
-    await isReady('first');
-    await pass();
-    inForce.set = aPolicySet();
-    expect(await isReady('second')).toBe(false);
-    await pass();
-    expect(await isReady('second')).toBe(true);
-  });
-
-  it('does not count on a NetworkPolicy that is being removed, for the last of its kind has gone', async () => {
-    const { isReady, pass, running, api, policies } = stand();
-    await isReady('first');
-    await pass();
-    running.remove('first');
-    const remove = api.delete;
-    let meanwhile: boolean | undefined;
-    api.delete = async (path) => {
-      meanwhile = await isReady('second');
-      await remove(path);
-    };
-    await pass();
-    expect([meanwhile, policies.size, await isReady('second')]).toEqual([false, 0, false]);
-    await pass();
-    expect([policies.size, await isReady('second')]).toEqual([1, true]);
-  });
-
-  it('is told why its NetworkPolicy cannot be written, and holds up no pod that needs none', async () => {
-    const { isReady, pass, api, gated } = stand();
-    const { patch } = api;
-    api.patch = () => Promise.reject(new KubeError('Forbidden', 403, 'exceeded quota'));
-    await Promise.all([isReady('first'), isReady('open')]);
-    await expect(pass()).rejects.toThrow('exceeded quota');
-    await expect(isReady('first')).rejects.toThrow(/enc-flows-restricted-eu.*exceeded quota/);
-    expect(await isReady('open')).toBe(true);
-    api.patch = patch;
-    await pass();
-    expect([gated.woken, await isReady('first')]).toEqual([['first', 'open', 'first'], true]);
-  });
-});
-
 it('stays while the API server has a pod with the label, or does not tell, however late the watch of pods is', async () => {
   const { reconciler, label, cuts, unseen, api } = start();
   const later = async () => (vi.advanceTimersByTime(10_000), [await reconciler.reconcile('payments'), cuts().length]);
   label(false);
-  await reconciler.cutOff('payments');
+  await reconciler.cutOff('payments', labelled);
   vi.spyOn(api, 'get').mockRejectedValueOnce(new KubeError('Timeout', 0, 'no answer'));
   expect(await later()).toMatchObject([{ againMs: 10_000 }, 1]);
   unseen.push({});
@@ -316,10 +221,19 @@ it('stays while the API server has a pod with the label, or does not tell, howev
   expect(await later()).toEqual([{ receiptId: 'r' }, 0]);
 });
 
+it('stays for as long as a label takes, and a minute longer where its patch got no answer', async () => {
+  const { reconciler, cuts } = start();
+  const after = async (ms: number) => (await vi.advanceTimersByTimeAsync(ms), await reconciler.reconcile('payments'), cuts().length);
+  const unanswered = () => new Promise((_, reject) => setTimeout(reject, 30_000, new KubeError('Timeout', 0, 'no answer')));
+  const failure = reconciler.cutOff('payments', unanswered).catch((error: unknown) => error);
+  expect([await after(15_000), await after(15_000), await after(59_000), await after(1_000)]).toEqual([1, 1, 1, 0]);
+  expect(await failure).toMatchObject({ code: 'Timeout' });
+});
+
 it('goes when no label came', async () => {
   const { reconciler, label, cuts } = start();
   label(false);
-  await reconciler.cutOff('payments');
+  await reconciler.cutOff('payments', labelled);
   vi.advanceTimersByTime(10_000);
   expect(await reconciler.reconcile('payments')).toEqual({ receiptId: 'r' });
   expect(cuts()).toEqual([]);

@@ -12,7 +12,7 @@ import type { Doable, Journal } from '../journal/journal.js';
 import type { Informer } from '../../kube/informer.js';
 import type { PassResult, Reconciler } from '../runtime/controller.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
-import { isKubeError, isOfObject, isTooLarge, KubeError } from '../../kube/kubeError.js';
+import { isDeclined, isKubeError, isOfObject, isTooLarge, KubeError } from '../../kube/kubeError.js';
 import { keyOf, RESOURCES, within, type KubeList, type Pod } from '../../kube/kubeObject.js';
 import type { OperatorMetrics } from '../runtime/metrics.js';
 import { serverSideApply } from '../../kube/serverSideApply.js';
@@ -23,6 +23,7 @@ import { isOver } from '../scheduler/decide.js';
 import type { AdmissionBook } from './admissionBook.js';
 import type { ClusterDns } from './clusterDns.js';
 import { answered, QuestionBook, writtenOf, type Question, type Questions } from './flowQuestions.js';
+import { HeldCuts } from './heldCuts.js';
 import { NetworkPolicyPending, type NetworkGate } from './networkGate.js';
 import { CUT_POLICY, cutPolicy, LIGHTS_ANNOTATION, nextEnd, nextWindow, NOTICES_ANNOTATION, wantedPolicies, type NetworkPolicy } from './networkPolicies.js';
 import { OpenCuts } from './openCuts.js';
@@ -70,6 +71,7 @@ function changeOf(code: Change['code'], policy: NetworkPolicy, trace: Pick<Trace
   };
 }
 
+type Sent = 'write' | 'removal';
 interface Applied {
   content: object;
   version: string | undefined;
@@ -82,19 +84,16 @@ const REMEMBERED = 20_000;
 /** In one pass, and their removal calls for the next: anybody can give thousands our label, and the wanted ones would wait for all. */
 const MOST_REMOVED = 64;
 const LONGEST_WAIT_MS = 24 * 60 * 60_000;
-/** By then the watch has told of a label that was written, or none was. */
-const LABELLED_WITHIN_MS = 10_000;
 
 export class NetworkReconciler implements Reconciler {
   readonly name = 'NetworkPolicy';
   /** By namespace and name: as last applied, and its resourceVersion then. What differs from it was changed by somebody else. */
   readonly #applied = boundedCache<Map<string, Applied>>(REMEMBERED);
   /** By namespace/name, what was sent since a policy was last applied: the watch may still have it as it was before. */
-  readonly #sent = boundedCache<'write' | 'removal'>(REMEMBERED);
-  /** Namespaces in which a pod is about to be labelled, so that their cut stays until then; ms since the epoch. */
-  readonly #cutting = new Map<string, number>();
+  readonly #sent = boundedCache<Sent>(REMEMBERED);
+  readonly #held = new HeldCuts(() => this.sources.now());
   /** By namespace, the removal of its cut, which may be under way. */
-  readonly #uncutting = boundedCache<Promise<unknown>>(REMEMBERED, { ttl: LABELLED_WITHIN_MS });
+  readonly #uncutting = boundedCache<Promise<unknown>>(REMEMBERED);
   readonly #openCuts = new OpenCuts();
   #book: QuestionBook | undefined;
 
@@ -105,10 +104,10 @@ export class NetworkReconciler implements Reconciler {
     if (!this.sources.namespaceLabels(namespace) && this.#present(namespace).length > 0) return { quiet: 'the namespace is not known' };
     // It may have been edited while the pass before went on, which ended the count.
     this.seen(cutPolicy(namespace));
+    this.#held.review(namespace);
     const set = this.sources.client.policySet();
     const wanted = await this.#wanted(namespace, set);
-    // Those that go with their namespace are not removed from here.
-    if (wanted.policies.length + this.#present(namespace).length === 0 && !this.#cutting.has(namespace)) this.#applied.delete(namespace);
+    if (wanted.policies.length + this.#present(namespace).length === 0 && !this.#held.has(namespace)) this.#forget(namespace);
     const faults = new Map<string, unknown>();
     const unwanted = this.#present(namespace).filter((policy) => !this.#isCutting(policy) && !wanted.policies.some(({ metadata }) => metadata.name === policy.metadata.name));
     const changes = unwanted.slice(0, MOST_REMOVED).map((policy) => this.#removal(policy));
@@ -138,19 +137,21 @@ export class NetworkReconciler implements Reconciler {
     if (!facts?.data || !facts.pod) return true;
     if (!labels) throw new NetworkPolicyPending(`the operator has not heard of namespace ${metadata.namespace} yet`);
     // The watch or the policies lag, or the labels are about to be put back.
-    if (enforcingCluster(set, { name: metadata.namespace, labels }) === null) throw new NetworkPolicyPending(`the operator does not see namespace ${metadata.namespace} enforced, as it was when the pod was admitted`);
+    if (enforcingCluster(set, { name: metadata.namespace, labels }) === null) throw new NetworkPolicyPending(`the operator does not see namespace ${metadata.namespace} enforced, as it was when the pod was admitted; if it is not any more, delete the pod`);
     return gate.lets(metadata, this.#bookOf(set).of(facts), set);
   }
 
-  /** Before a pod is labelled: so that it is cut off from the moment on at which it is. */
-  async cutOff(namespace: string): Promise<void> {
-    this.#cutting.set(namespace, this.sources.now() + LABELLED_WITHIN_MS);
-    const policy = cutPolicy(namespace);
-    this.seen(policy);
-    await this.#uncutting.get(namespace);
-    // The pod's receipt tells of it.
-    await (this.#changeTo(policy)?.do() ?? this.#keep(policy));
-    this.#openCuts.settled(namespace, this.sources.now());
+  /** Writes the cut and then has a pod labelled, so that it is cut off from the moment on at which it is. */
+  cutOff<T>(namespace: string, label: () => Promise<T>): Promise<T> {
+    return this.#held.during(namespace, async () => {
+      const policy = cutPolicy(namespace);
+      this.seen(policy);
+      await this.#uncutting.get(namespace);
+      // The pod's receipt tells of it.
+      await (this.#changeTo(policy)?.do() ?? this.#keep(policy));
+      this.#openCuts.settled(namespace, this.sources.now());
+      return label();
+    });
   }
 
   /** To be called with each NetworkPolicy that has changed. The time for which a cut stays as somebody left it counts, whatever becomes of the tries to put it right; one that is missing only if `wasThere`, for the watch may lag. */
@@ -160,7 +161,7 @@ export class NetworkReconciler implements Reconciler {
     const wanted = cutPolicy(namespace);
     const live = this.#live(wanted) ?? othersNetworkPolicies.get(keyOf(wanted));
     if (live && cuts(live, this.sources.dns)) return this.#openCuts.settled(namespace, now());
-    if (!(live ?? wasThere) || !(this.#cutting.has(namespace) || running.inNamespace(namespace).some(isCut))) return;
+    if (!(live ?? wasThere) || !(this.#held.has(namespace) || running.inNamespace(namespace).some(isCut))) return;
     this.#countOpen(namespace);
     this.#openCuts.lookAgain(namespace, () => this.seen(wanted, true));
   }
@@ -196,21 +197,19 @@ export class NetworkReconciler implements Reconciler {
     const owed = this.#owed(namespace, answers.flatMap(({ notices }) => notices), time);
     const groups = answers.map(({ group }) => ({ ...group, told: toldOf(owed.filter(({ notice }) => notice.classification === group.classification && notice.sourceRegion === group.sourceRegion), time) }));
     const anyCut = await this.#needsCut(namespace);
-    const ends = [nextEnd(groups, time), nextLate(owed, time), groups.length > 0 ? nextWindow(set, time) : undefined, this.#cutting.get(namespace)].filter((end) => end !== undefined);
+    const ends = [nextEnd(groups, time), nextLate(owed, time), groups.length > 0 ? nextWindow(set, time) : undefined, this.#held.until(namespace)].filter((end) => end !== undefined);
     return { policies: wantedPolicies(namespace, groups, anyCut, this.sources.dns), asked, nextEnd: ends.length > 0 ? Math.min(...ends) : undefined };
   }
 
   /** Only on the API server's word is a cut given up: a pod with the label is selected by no other policy, and the watch of pods may lag. */
   async #needsCut(namespace: string): Promise<boolean> {
-    const { api, running, now } = this.sources;
+    const { api, running } = this.sources;
     const cut = cutPolicy(namespace);
-    if (this.#isCutting(cut)) return true;
-    this.#cutting.delete(namespace);
-    if (running.inNamespace(namespace).some(isCut)) return true;
+    if (this.#held.has(namespace) || running.inNamespace(namespace).some(isCut)) return true;
     if (!this.#live(cut) && !this.#appliedOf(cut)) return false;
     const labelled = await api.get<KubeList<Pod>>(within(namespace, RESOURCES.Pod).collection, { labelSelector: `${RUNTIME_LABELS.cut}=true`, limit: 1 }).catch(() => undefined);
     if (labelled?.items.length === 0 && !labelled.metadata.continue) return false;
-    this.#cutting.set(namespace, now() + LABELLED_WITHIN_MS);
+    this.#held.hold(namespace);
     return true;
   }
 
@@ -265,7 +264,7 @@ export class NetworkReconciler implements Reconciler {
 
   /** Its cut was asked for, which may have been since it was decided what is wanted. */
   #isCutting({ metadata: { name, namespace = '' } }: NetworkPolicy): boolean {
-    return name === CUT_POLICY && (this.#cutting.get(namespace) ?? 0) > this.sources.now();
+    return name === CUT_POLICY && this.#held.has(namespace);
   }
 
   #removal(policy: NetworkPolicy): Change {
@@ -274,8 +273,7 @@ export class NetworkReconciler implements Reconciler {
       if (this.#isCutting(policy)) return false;
       const removal = this.#remove(policy);
       if (name === CUT_POLICY) this.#uncutting.set(namespace, Promise.allSettled([removal]));
-      await removal;
-      return true;
+      return removal;
     });
   }
 
@@ -288,14 +286,15 @@ export class NetworkReconciler implements Reconciler {
     const { name, namespace = '' } = policy.metadata;
     const content = contentOf(policy);
     const live = this.#sent.get(keyOf(policy)) === 'removal' ? undefined : this.#live(policy);
-    if (live && isDeepStrictEqual(contentOf(live), content) && !this.#mayBeOther(policy)) return undefined;
+    const asWanted = live && isDeepStrictEqual(contentOf(live), content) ? live : undefined;
+    if (asWanted && !this.#mayBeOther(policy)) return undefined;
     const before = this.#appliedOf(policy);
-    const isMend = before !== undefined && isDeepStrictEqual(before.content, content);
+    const isMend = before !== undefined && !this.#mayBeOther(policy);
     const has = { metadata: { annotations: { [LIGHTS_ANNOTATION]: content.lights ?? null } }, spec: mergePatch(live?.spec ?? {}, policy.spec) };
     return changeOf(isMend ? 'Mended' : live ? 'Changed' : 'Made', policy, { unlessAt: [before?.version, live?.metadata.resourceVersion].filter((version) => version !== undefined), has }, async () => {
       const { resourceVersion: version } = (await this.#put(policy, live)).metadata;
-      // It changed nothing: the watch has yet to tell of what was written last.
-      const isSame = this.#appliedOf(policy)?.version === version;
+      // It changed nothing: the watch has yet to tell of what was written last, or was right.
+      const isSame = [this.#appliedOf(policy)?.version, asWanted?.metadata.resourceVersion].includes(version);
       this.#remember(policy, { content, version });
       if (isMend && !isSame && name === CUT_POLICY) this.#openCuts.mended(namespace);
       return !isSame;
@@ -314,11 +313,9 @@ export class NetworkReconciler implements Reconciler {
 
   async #put(policy: NetworkPolicy, live: NetworkPolicy | undefined): Promise<NetworkPolicy> {
     const { name, namespace = '' } = policy.metadata;
-    this.#sent.set(keyOf(policy), 'write');
     try {
       const stored = await this.#takeAway(await this.#made(policy, live), policy);
       if (name === CUT_POLICY && !cuts(stored, this.sources.dns)) throw new KubeError('Forbidden', 403, `NetworkPolicy ${CUT_POLICY} is changed as it is written, as by a mutating webhook: exempt it`);
-      this.#sent.delete(keyOf(policy));
       return stored;
     } catch (error) {
       if (name === CUT_POLICY && isOfObject(error)) this.#countOpen(namespace);
@@ -334,13 +331,33 @@ export class NetworkReconciler implements Reconciler {
     this.#remember(policy, { content: contentOf(policy), version: written?.metadata.resourceVersion ?? this.#appliedOf(policy)?.version ?? live.metadata.resourceVersion });
   }
 
+  /** Those that go with their namespace are not removed from here. Of others the watch may have told nothing yet. */
+  #forget(namespace: string): void {
+    for (const name of this.#applied.get(namespace)?.keys() ?? []) this.#sent.set(`${namespace}/${name}`, 'write');
+    this.#applied.delete(namespace);
+  }
+
+  async #send<T>(policy: NetworkPolicy, what: Sent, request: () => Promise<T>): Promise<T> {
+    const key = keyOf(policy);
+    const before = this.#sent.get(key);
+    this.#sent.set(key, what);
+    try {
+      return await request();
+    } catch (error) {
+      if (isDeclined(error) && before) this.#sent.set(key, before);
+      else if (isDeclined(error)) this.#sent.delete(key);
+      throw error;
+    }
+  }
+
   #remember({ metadata: { name, namespace = '' } }: NetworkPolicy, applied: Applied): void {
+    this.#sent.delete(`${namespace}/${name}`);
     this.#applied.set(namespace, (this.#applied.get(namespace) ?? new Map<string, Applied>()).set(name, applied));
   }
 
   /** Anew where somebody has filled its annotations or labels until ours do not fit any more. */
   async #made(policy: NetworkPolicy, live: NetworkPolicy | undefined): Promise<NetworkPolicy> {
-    const apply = () => serverSideApply<NetworkPolicy>(this.sources.api, RESOURCES.NetworkPolicy, policy);
+    const apply = () => this.#send(policy, 'write', () => serverSideApply<NetworkPolicy>(this.sources.api, RESOURCES.NetworkPolicy, policy));
     try {
       return await apply();
     } catch (error) {
@@ -364,17 +381,17 @@ export class NetworkReconciler implements Reconciler {
     return this.sources.api.patch<NetworkPolicy>(RESOURCES.NetworkPolicy.path(name, namespace), 'application/merge-patch+json', { metadata: { uid }, spec: patch });
   }
 
-  async #remove(policy: NetworkPolicy): Promise<void> {
+  /** False where it was gone. */
+  async #remove(policy: NetworkPolicy): Promise<boolean> {
     const { name, namespace = '', uid, finalizers = [] } = policy.metadata;
-    const path = RESOURCES.NetworkPolicy.path(name, namespace);
-    this.#sent.set(keyOf(policy), 'removal');
-    try {
+    const remove = async () => {
       // Held by one it would stay, and open for good what is closed: anybody may have made it, with our label.
       if (finalizers.length > 0) await this.#clear(policy, { finalizers: null });
-      await this.sources.api.delete(path, { preconditions: { uid } });
-    } catch (error) {
-      if (!isKubeError(error, 'NotFound', 'Conflict')) throw error;
-    }
+      await this.sources.api.delete(RESOURCES.NetworkPolicy.path(name, namespace), { preconditions: { uid } });
+      return true;
+    };
+    const wasThere = await this.#send(policy, 'removal', () => remove().catch((error: unknown) => (isKubeError(error, 'NotFound', 'Conflict') ? false : Promise.reject(error))));
     this.#applied.get(namespace)?.delete(name);
+    return wasThere;
   }
 }
