@@ -78,7 +78,9 @@ function lookupOf(node: ASTNode): { map: ASTNode; key: string } | undefined {
 export function readsAnyLabel(tree: ASTNode, keys: readonly string[]): boolean {
   const all = nodesOf(tree);
   const ofOthers = all.flatMap((node) => lookupOf(node) ?? []).filter(({ map, key }) => isPodsLabels(map) && !keys.includes(key));
-  return membersOf(tree, 'pod').has('pod') || all.filter(isPodsLabels).length > ofOthers.length;
+  // No key can be looked up in a map that has this one.
+  const harmless = keys.includes('constructor') ? 0 : ofOthers.length;
+  return membersOf(tree, 'pod').has('pod') || all.filter(isPodsLabels).length > harmless;
 }
 
 interface Written {

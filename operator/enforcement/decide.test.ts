@@ -56,6 +56,7 @@ describe('decide', () => {
     ['keeps it while it serves', step(apart(moved), 'migrate', [pod('new', { node: null, ready: false })]), { do: 'nothing' }],
     ['keeps one without anti-affinity', step(cutMeanwhile, 'migrate', [pod('new', { node: null, ready: false })]), { do: 'nothing' }],
     ['removes one that is cut off while a queue holds back the pod in its place', step(cutMeanwhile, 'migrate', [gated]), { do: 'stop' }],
+    ['keeps it where the one that is held back was there before', step({ ...cutMeanwhile, metadata: { ...cutMeanwhile.metadata, annotations: { [BEFORE_ANNOTATION]: 'old,new' } } }, 'migrate', [gated]), { do: 'nothing' }],
     ['keeps it meanwhile for as long as it serves', step(moved, 'migrate', [gated]), { do: 'nothing' }],
     ['lets one that was cut off meanwhile serve again when it may', step(cutMeanwhile, 'none'), { do: 'restore' }],
     ['does not cut off one that may run again, however long its move takes', step(movedFor(MOVED_WITHIN_MS), 'none'), { do: 'nothing' }],

@@ -75,7 +75,7 @@ function inPlaceOf(moved: Pod, own: readonly Pod[]): Pod | undefined {
 function whyInTheWay(moved: Pod, own: readonly Pod[]): string | undefined {
   const waiting = isCut(moved) ? own.filter((one) => stays(one) && one.spec.nodeName === undefined) : [];
   if (waiting.length > 0 && (moved.spec as PodSpecLike).affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.length) return 'must be away from it';
-  return waiting.some(({ spec }) => spec.schedulingGates?.length) ? 'has scheduling gates, which may wait for what it uses' : undefined;
+  return waiting.some(({ metadata, spec }) => spec.schedulingGates?.length && !beforeOf(moved).includes(metadata.uid)) ? 'has scheduling gates, which may wait for what it uses' : undefined;
 }
 
 /** The pods that a ReplicaSet has, and those that are being moved from it, in the order in which that began. */

@@ -230,6 +230,38 @@ it('stays for as long as a label takes, and a minute longer where its patch got 
   expect(await failure).toMatchObject({ code: 'Timeout' });
 });
 
+it('counts as open also where somebody has each first try to put it right fail', async () => {
+  const { api, api: { patch }, reconciler, label, policies } = start();
+  label(true);
+  await reconciler.cutOff('payments', labelled);
+  const key = `payments/${CUT_POLICY}`;
+  for (let times = 0; times < 3; times++) {
+    policies.set(key, { ...policies.get(key)!, spec: { ...policies.get(key)!.spec, egress: [{}] } });
+    api.patch = (path, type, sent) => (type.includes('merge') ? Promise.reject(new KubeError('NotFound', 404, `deleted ${policies.delete(key)}`)) : patch(path, type, sent));
+    await expect(reconciler.reconcile('payments')).rejects.toThrow('deleted');
+    await reconciler.reconcile('payments');
+  }
+  expect(reconciler.isKeptOpen('payments')).toBe(true);
+});
+
+it('is asked about no more when no pod has the label, though somebody else has removed it', async () => {
+  const { api, reconciler, running, policies } = start(undefined, { q: someFacts() });
+  const asked = vi.spyOn(api, 'get');
+  running.put(runs('q'));
+  await reconciler.cutOff('payments', labelled);
+  vi.advanceTimersByTime(10_000);
+  policies.clear();
+  for (let passes = 0; passes < 3; passes++) await reconciler.reconcile('payments');
+  expect(asked).toHaveBeenCalledTimes(1);
+});
+
+it('is looked at again where enforcement has ended while it was held', async () => {
+  const { reconciler, inForce } = start();
+  await reconciler.cutOff('payments', labelled);
+  inForce.set = aPolicySet({ clusters: [] });
+  expect(await reconciler.reconcile('payments')).toMatchObject({ againMs: 10_000 });
+});
+
 it('goes when no label came', async () => {
   const { reconciler, label, cuts } = start();
   label(false);

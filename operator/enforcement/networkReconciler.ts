@@ -188,7 +188,7 @@ export class NetworkReconciler implements Reconciler {
     const cluster = enforcingCluster(set, { name: namespace, labels });
     if (cluster === null) {
       this.#owed(namespace, [], 0);
-      return { policies: [], asked: [], nextEnd: undefined };
+      return { policies: [], asked: [], nextEnd: this.#held.until(namespace) };
     }
     const elsewhere = enforcedByNetwork(encClusters.get(cluster)?.metadata.annotations);
     const time = this.sources.now();
@@ -208,9 +208,9 @@ export class NetworkReconciler implements Reconciler {
     if (this.#held.has(namespace) || running.inNamespace(namespace).some(isCut)) return true;
     if (!this.#live(cut) && !this.#appliedOf(cut)) return false;
     const labelled = await api.get<KubeList<Pod>>(within(namespace, RESOURCES.Pod).collection, { labelSelector: `${RUNTIME_LABELS.cut}=true`, limit: 1 }).catch(() => undefined);
-    if (labelled?.items.length === 0 && !labelled.metadata.continue) return false;
-    this.#held.hold(namespace);
-    return true;
+    if (labelled?.items.length !== 0 || labelled.metadata.continue) this.#held.hold(namespace);
+    else if (!this.#held.has(namespace)) this.#forget(namespace, [CUT_POLICY]);
+    return this.#held.has(namespace);
   }
 
   /** Notices that the namespace's flows call for; those that wait are sent. */
@@ -331,16 +331,18 @@ export class NetworkReconciler implements Reconciler {
     this.#remember(policy, { content: contentOf(policy), version: written?.metadata.resourceVersion ?? this.#appliedOf(policy)?.version ?? live.metadata.resourceVersion });
   }
 
-  /** Those that go with their namespace are not removed from here. Of others the watch may have told nothing yet. */
-  #forget(namespace: string): void {
-    for (const name of this.#applied.get(namespace)?.keys() ?? []) this.#sent.set(`${namespace}/${name}`, 'write');
-    this.#applied.delete(namespace);
+  /** What is not wanted any more may go without being removed from here, as with its namespace. The watch may have told nothing of it yet. */
+  #forget(namespace: string, names?: readonly string[]): void {
+    const applied = this.#applied.get(namespace);
+    for (const name of names ?? [...(applied?.keys() ?? [])]) if (applied?.delete(name)) this.#sent.set(`${namespace}/${name}`, 'write');
+    if (applied?.size === 0) this.#applied.delete(namespace);
   }
 
   async #send<T>(policy: NetworkPolicy, what: Sent, request: () => Promise<T>): Promise<T> {
     const key = keyOf(policy);
     const before = this.#sent.get(key);
-    this.#sent.set(key, what);
+    // To write again what was applied last makes nothing else of it: whoever has a mend fail is counted at the next try.
+    if (what === 'removal' || !this.#appliedOf(policy) || this.#mayBeOther(policy)) this.#sent.set(key, what);
     try {
       return await request();
     } catch (error) {

@@ -83,7 +83,8 @@ describe.each<[string, Partial<BisoRule>]>([
   it('wait until it has a node', async () => expect(await refusing()).toEqual(['NotPlacedYet']));
 });
 
-it.each([
+it.each<[string, boolean, string?]>([
+  ['"tier" in pod.labels', true, 'constructor'],
   ['"tier" in pod.labels && pod.labels["tier"] == "a" && has(pod.labels.tier)', false],
   ['"queue" in pod.labels', true],
   ['"tier" in pod.labels && pod.labels["queue"] == "a"', true],
@@ -93,11 +94,11 @@ it.each([
   ['pod.labels.exists(key, key == "tier")', true],
   ['[pod].exists(one, "tier" in one.labels)', true],
   ['[pod.labels].exists(all, "tier" in all)', true],
-])('a label that a queue gives a pod without a node waits for a rule about nodes with %s: %s', async (reads, waits) => {
+])('a label that a queue gives a pod without a node waits for a rule about nodes with %s: %s', async (reads, waits, key = 'queue') => {
   const rules = [aRule({ requirement: { expression: `node.region == "EU" || ${reads}` } })];
   const context = testContext(new ScriptedChain(policySet({ policies: [aPolicy('places', { rules })] })));
   const pod = (labels: Labels) => testPod({ metadata: { labels: { ...testPod().metadata!.labels, ...labels } } });
-  const facts = await checkPod(testRequest({ operation: 'UPDATE', oldObject: pod({}), object: pod({ queue: 'a' }) }), context);
+  const facts = await checkPod(testRequest({ operation: 'UPDATE', oldObject: pod({}), object: pod({ [key]: 'a' }) }), context);
   expect(facts?.guards.map(({ name }) => name)).toEqual(waits ? ['NotPlacedYet'] : undefined);
 });
 
