@@ -1,6 +1,8 @@
 // Which nodes the agent speaks for, before it has looked at each of them.
 import { expect, it } from 'vitest';
+import { signServiceEndpoint } from '../../chain/client/serviceEndpoint.js';
 import { ReadyChain } from '../../chain/ledger/testing/readyChain.js';
+import { nodeCommit, nodeSecret } from '../../chain/ledger/testing/samplePayloads.js';
 import { keyOf } from '../../chain/ledger/testing/testGenesis.js';
 import { stateKeys, type NodeRecord } from '../../chain/types.js';
 import { KubeError } from '../../kube/kubeError.js';
@@ -70,4 +72,46 @@ it.each<[string, () => Promise<object>, string | undefined]>([
   nodes.set('eu-1', { metadata: { name: 'eu-1', uid: 'seen' } });
   await reconciler.reconcile('eu-1');
   expect(ledger.record<NodeRecord>(stateKeys.node('eu-1'))?.lost).toBe(lost);
+});
+
+const named = (uid: string) => ({ metadata: { name: 'eu-1', uid } });
+const GONE = { api: { get: () => Promise.reject(new KubeError('NotFound', 404, 'gone')) }, node: () => undefined };
+
+it('the endpoints of a Node whose name is taken go with its record, and no others', async () => {
+  const ledger = new ReadyChain();
+  const endpoints = ['eu-1', 'us-1'].map((nodeId, index) => ({ serviceId: 'payments/api', endpointUrl: `http://10.0.0.${index + 1}:80`, nodeId, capabilities: [] }));
+  for (const one of endpoints) ledger.run('node-operator', 'endpoint.put', signServiceEndpoint('enc-test', one, nodeSecret(one.nodeId)));
+  const left = () => endpoints.filter(({ serviceId, endpointUrl }) => ledger.record(stateKeys.endpoint(serviceId, endpointUrl))).map(({ nodeId }) => nodeId);
+  let uid = 'first';
+  const reconciler = agentOf(ledger, { node: () => named(uid) });
+  await reconciler.reconcile('eu-1');
+  expect(left()).toEqual(['eu-1', 'us-1']);
+  uid = 'second';
+  for (let again = 0; again < 2; again++) await reconciler.reconcile('eu-1');
+  expect([ledger.record(stateKeys.node('eu-1')), left()]).toEqual([undefined, ['us-1']]);
+});
+
+it('commits a Node whose forerunner was taken off the ledger by hand, and speaks for it at once', async () => {
+  const ledger = new ReadyChain();
+  let uid = 'first';
+  const reconciler = agentOf(ledger, { node: () => named(uid), commitments: async () => (uid === 'first' ? { quiet: 'as it is' } : { commitment: nodeCommit('eu-1') }) });
+  await reconciler.reconcile('eu-1');
+  ledger.run('node-operator', 'node.remove', { name: 'eu-1' });
+  await reconciler.learn();
+  uid = 'second';
+  await reconciler.reconcile('eu-1');
+  expect([ledger.record<NodeRecord>(stateKeys.node('eu-1'))?.name, reconciler.committed.has('eu-1')]).toEqual(['eu-1', true]);
+});
+
+it('does not speak for another account’s node that is not in the cluster: the whole beat would be refused', async () => {
+  const ledger = new ReadyChain();
+  ledger.admit('pod');
+  ledger.place('pod');
+  const reconciler = agentOf(ledger, { ...GONE, account: 'another' });
+  expect([await reconciler.reconcile('eu-1'), [...reconciler.committed]]).toEqual([{ quiet: 'the node is not in the cluster' }, []]);
+});
+
+it('fails, so that it is tried again, where the ledger does not remove a node', async () => {
+  const reconciler = agentOf(new ReadyChain(), { ...GONE, chain: { send: async () => ({ outcome: 'refused', code: 'InUse', reason: 'a pod came' }) } });
+  await expect(reconciler.reconcile('eu-1')).rejects.toMatchObject({ code: 'InUse' });
 });

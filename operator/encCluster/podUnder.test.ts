@@ -10,3 +10,8 @@ const sources = { set: aPolicySet({ clusters: [aCluster('eu')] }), running: { na
 it.each([['eu', undefined], ['us', 'payments/web'], [undefined, 'payments/web']])('EncCluster eu, where the Workload of a pod names %s, is held by %s', (named, held) => {
   expect(podUnder('eu', { ...sources, clusterRef: () => named })).toBe(held);
 });
+
+it('is held neither by the pods of another EncCluster nor by one that has no node', () => {
+  expect(podUnder('us', { ...sources, clusterRef: () => undefined })).toBeUndefined();
+  expect(podUnder('eu', { ...sources, running: { ...sources.running, inNamespace: () => [{ ...pod, spec: {} }] }, clusterRef: () => undefined })).toBeUndefined();
+});

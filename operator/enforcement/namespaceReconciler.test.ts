@@ -1,20 +1,35 @@
 // Labels that were changed while no operator looked are known from what pods of the namespace were admitted under.
 import { expect, it, vi } from 'vitest';
-import { aPolicySet } from '../../policy/testing/builders.js';
+import { LABELS } from '../../api/labels.js';
+import { KubeError } from '../../kube/kubeError.js';
+import { aCluster, aPolicySet } from '../../policy/testing/builders.js';
 import { journalTelling } from '../testing/journalTelling.js';
 import { NamespaceReconciler, type NamespaceSources } from './namespaceReconciler.js';
 
 const enforced = { 'enc.metanode.io/enforced': 'true' };
+const ofBank = { ...enforced, [LABELS.party]: 'bank' };
+
+/** It comes before eu-cluster, so its label takes a namespace from that. */
+const lax = aCluster('a-lax');
+const clusters = [aCluster('eu-cluster'), { ...lax, spec: { ...lax.spec, enforcedNamespaceSelector: { matchLabels: { lax: 'true' } } } }];
 
 /** `now`: its labels at the API server, where the watch lags. */
-function start(labels: Record<string, string>, now = labels) {
-  const patch = vi.fn(() => Promise.resolve());
+function start(labels: Record<string, string>, now?: Record<string, string>) {
+  const patch = vi.fn((_path: string, _type: string, _body: { metadata: { labels: object } }) => Promise.resolve());
   const live = { metadata: { name: 'payments', uid: 'u', labels } };
-  const get = async () => ({ items: [{ metadata: { ...live.metadata, labels: now } }] });
-  const sources = { client: { policySet: () => aPolicySet() }, journal: journalTelling(), api: { patch, get }, events: { record: async () => undefined }, namespaces: { get: () => live } };
+  const get = vi.fn(async () => ({ items: [{ metadata: { ...live.metadata, labels: now ?? live.metadata.labels } }] }));
+  const sources = { client: { policySet: () => aPolicySet({ clusters }) }, journal: journalTelling(), api: { patch, get }, events: { record: async () => undefined }, namespaces: { get: () => live } };
   const reconciler = new NamespaceReconciler(sources as unknown as NamespaceSources);
   reconciler.see(live);
-  return { reconciler, patch };
+  const becomes = (next: Record<string, string>, uid = 'u') => {
+    live.metadata = { name: 'payments', uid, labels: next };
+    reconciler.see(live);
+  };
+  const putBack = async () => {
+    await reconciler.reconcile('payments');
+    return patch.mock.calls.map(([, , { metadata }]) => metadata.labels);
+  };
+  return { reconciler, patch, get, becomes, putBack };
 }
 
 it('puts back what its pods were admitted under, and leaves the rest', async () => {
@@ -36,4 +51,44 @@ it('puts back no label that decides nothing, which admission would refuse it', a
   reconciler.remember('payments', { ...enforced, team: 'a' });
   await reconciler.reconcile('payments');
   expect(patch).toHaveBeenCalledWith('/api/v1/namespaces/payments', 'application/merge-patch+json', { metadata: { uid: 'u', labels: enforced } });
+});
+
+it.each<[string, Record<string, string>, object]>([
+  ['its enforcement', { [LABELS.party]: 'bank' }, enforced],
+  ['the agreements of its party', enforced, { [LABELS.party]: 'bank' }],
+  ['its EncCluster by a label more', { ...ofBank, lax: 'true' }, { lax: null }],
+])('puts it back as it was last lawful when it leaves %s', async (_, labels, back) => {
+  const { becomes, putBack } = start({});
+  becomes(ofBank);
+  becomes(labels);
+  expect(await putBack()).toEqual([back]);
+});
+
+it.each<[string, Record<string, string>, object]>([
+  ['keeps a label that came since', { [LABELS.party]: 'bank' }, enforced],
+  ['takes away a label that came since and lets it out', { lax: 'true' }, { ...enforced, lax: null }],
+])('by what its pods were admitted under it %s', async (_, labels, back) => {
+  const { reconciler, putBack } = start(labels);
+  reconciler.remember('payments', enforced);
+  expect(await putBack()).toEqual([back]);
+});
+
+it('gives a namespace nothing of the one that had its name', async () => {
+  const { becomes, putBack } = start(enforced);
+  becomes({}, 'another');
+  expect(await putBack()).toEqual([]);
+});
+
+it('goes by the watch where the namespace cannot be read', async () => {
+  const { get, becomes, putBack } = start(enforced);
+  get.mockRejectedValue(new KubeError('InternalError', 500, 'error calling MarshalJSON'));
+  becomes({});
+  expect(await putBack()).toEqual([enforced]);
+});
+
+it('fails, so that it is tried again, where the labels were not put back', async () => {
+  const { patch, becomes, putBack } = start(enforced);
+  patch.mockRejectedValue(new KubeError('Forbidden', 403, 'not now'));
+  becomes({});
+  await expect(putBack()).rejects.toMatchObject({ code: 'Forbidden' });
 });

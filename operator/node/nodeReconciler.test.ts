@@ -98,6 +98,18 @@ it('what others hold of a node is not reported each time that one of them comes 
   expect(known().others!.pods).toBe(2);
 });
 
+it('is reported at once when it is not ready any more, though what others hold of it was told a moment ago', async () => {
+  const pods: Pod[] = [];
+  let status = 'True';
+  const { pass, known } = reconciling({ protocol: 2, node: () => ({ ...MEASURED, status: { ...MEASURED.status, conditions: [{ type: 'Ready', status }] } }), podsOn: () => pods });
+  await pass();
+  pods.push({ spec: { nodeName: 'eu-1', containers: [] } } as unknown as Pod);
+  await pass();
+  status = 'False';
+  await pass();
+  expect(known().ready).toBe(false);
+});
+
 it('whose kubelet changes it all the time is reported so often a minute, but at once when it is not ready any more', async () => {
   let [changes, status] = [0, 'True'];
   const node = (): Node => ({ ...MEASURED, metadata: { ...MEASURED.metadata, labels: { ...MEASURED.metadata.labels, disk: String(changes) } }, status: { ...MEASURED.status, conditions: [{ type: 'Ready', status }] } });
@@ -129,6 +141,10 @@ describe('a node of an account that has none in this cluster', () => {
     ledger.run('operator', 'node.report', nodeReport('eu-1'));
     await pass();
     expect([known().ready, events]).toEqual([false, ['ForeignNode']]);
+  });
+
+  it('is looked at again, before the event that says so is gone', async () => {
+    expect(await reconciling({ nodeAccounts, protocol: 2 }).pass()).toMatchObject({ againMs: 600_000 });
   });
 
   it('is left alone where it is not in this cluster', async () => {

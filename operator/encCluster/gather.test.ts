@@ -1,0 +1,33 @@
+// What holds an EncCluster back from the ledger, and which nodes count as its own.
+import { expect, it } from 'vitest';
+import { LABELS } from '../../api/labels.js';
+import { sample } from '../../api/testing/samples.js';
+import { aCluster, aPolicySet } from '../../policy/testing/builders.js';
+import { gather, type EncClusterSources } from './gather.js';
+
+const NODES = [['ours', true], ['ours', false], ['theirs', true]].map(([pool, ready]) => ({ value: { labels: { pool }, ready } }));
+
+/** The ledger has its first generation, which enforces payments; the object selects other namespaces. */
+function gathered(metadata: { generation: number; deletionTimestamp?: string }) {
+  const spec = { ...aCluster('eu-cluster').spec, nodeSelector: { matchLabels: { pool: 'ours' } }, enforcedNamespaceSelector: { matchLabels: { other: 'true' } } };
+  const sources = {
+    client: { listState: async () => NODES, head: () => ({ height: 9 }), policySet: aPolicySet },
+    policies: { member: async () => ({ member: { uid: 'u', generation: 1 }, policyHeight: 7 }) },
+    validators: { status: async () => [], stalled: () => false },
+    stillRuns: () => 'payments/web',
+    namespaces: () => [{ name: 'payments', labels: { [LABELS.enforced]: 'true' } }],
+  };
+  return gather(sources as unknown as EncClusterSources, { ...sample('EncCluster'), metadata: { name: 'eu-cluster', uid: 'u', ...metadata }, spec }, () => undefined);
+}
+
+it.each([
+  ['nothing holds what the ledger has already', { generation: 1 }, undefined, undefined],
+  ['a change is held by the namespaces that it would take', { generation: 2 }, undefined, expect.stringContaining('payments (of eu-cluster)') as string],
+  ['a deletion is held by pods alone', { generation: 3, deletionTimestamp: 'now' }, 'payments/web', undefined],
+])('%s', async (_, metadata, stillRuns, takes) => {
+  expect(await gathered(metadata)).toMatchObject({ stillRuns, takes });
+});
+
+it('counts the nodes that it selects', async () => {
+  expect((await gathered({ generation: 1 })).nodes).toEqual({ total: 2, ready: 1 });
+});
