@@ -33,11 +33,12 @@ export class HeldCuts {
     this.#until.set(namespace, Math.max(this.#until.get(namespace) ?? 0, this.now() + ms));
   }
 
-  /** When to review it. One that was held since the last review stays so, however long the pass takes that made that. */
+  /** When to review it, ms since the epoch. */
   until(namespace: string): number | undefined {
     return this.#until.get(namespace);
   }
 
+  /** Also past its time, until it is reviewed: a slow pass does not remove a cut that was asked for meanwhile. */
   has(namespace: string): boolean {
     return this.#until.has(namespace);
   }

@@ -1,6 +1,6 @@
 // The decision that all registered kinds share: hold the object, put its newest generation on the ledger, remove it before it is let go.
 import type { ConditionInput } from '../../api/conditions.js';
-import { GENERATION_OFFSET } from '../../api/labels.js';
+import { GENERATION_OFFSET, GROUP } from '../../api/labels.js';
 import { ledgerGeneration, MAX_OFFSET } from '../ledger/ledgerGeneration.js';
 import type { Refused } from '../ledger/refusalMemory.js';
 import { hasFinalizer } from '../runtime/finalizers.js';
@@ -41,7 +41,7 @@ export function cureAfterRestore({ kind = '', metadata: { name, namespace } }: K
   const offset = onLedger?.generation ?? generation;
   if (offset > MAX_OFFSET) return '. No offset gets past that: delete the object and create it anew';
   // Kubernetes and Kueue have a kind Workload, too.
-  const object = `${kind === 'Workload' ? 'wl' : kind.toLowerCase()} ${name}${namespace ? ` -n ${namespace}` : ''}`;
+  const object = `${kind === 'Workload' ? `workload.${GROUP}` : kind.toLowerCase()} ${name}${namespace ? ` -n ${namespace}` : ''}`;
   return `. If it is from a backup, or an operator's key was abused, see that its spec is the one that you want, then: kubectl annotate --overwrite ${object} ${GENERATION_OFFSET}=${offset}`;
 }
 

@@ -282,7 +282,7 @@ it('does not take another registration under its uid and generation for its own,
   expect(plan(one).steps[0]).toMatchObject({ type: 'workload.put' });
   one.refused = { generation: 1, policyHeight: 7, code: 'GenerationConflict', reason: 'registered otherwise' };
   expect(plan(one).steps).toEqual([]);
-  expect(status(one).message).toMatch(/kubectl annotate --overwrite wl sample-workload -n default \S+generation-offset=1$/);
+  expect(status(one).message).toMatch(/kubectl annotate --overwrite workload\.enc\.metanode\.io sample-workload -n default \S+generation-offset=1$/);
   one.record.generation = 2 ** 32 - 1;
   expect(status(one).message).toMatch(/delete the object and create it anew$/);
 });
