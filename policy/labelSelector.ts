@@ -38,3 +38,7 @@ export const keysOf = ({ matchLabels = {}, matchExpressions = [] }: LabelSelecto
   ...Object.keys(matchLabels),
   ...matchExpressions.map(({ key }) => key),
 ];
+
+/** Keys that were added, removed or given another value. */
+export const changedKeys = (before: Readonly<Record<string, string>>, after: Readonly<Record<string, string>>): string[] =>
+  Object.keys({ ...before, ...after }).filter((key) => before[key] !== after[key]);

@@ -1,6 +1,6 @@
 // What speaks of a namespace by its labels: the policies, the rules that limit flows, and whose data it holds. Pure.
 import { LABELS } from '../api/labels.js';
-import { keysOf, selects } from './labelSelector.js';
+import { changedKeys, keysOf, selects } from './labelSelector.js';
 import type { PolicySet } from './types.js';
 
 /** By name, as BisoPolicy x/rule. What speaks of every namespace no label escapes, so it is left out; what permits binds nobody. */
@@ -31,6 +31,6 @@ export function changedLabels(
     ...rules.map(({ spec }) => spec.source.namespaceSelector),
   ];
   const keys = new Set([LABELS.party, ...selectors.flatMap((selector) => keysOf(selector ?? {}))]);
-  const changed = Object.keys({ ...before, ...after }).filter((key) => before[key] !== after[key]);
+  const changed = changedKeys(before, after);
   return { deciding: changed.filter((key) => keys.has(key)), others: changed.filter((key) => !keys.has(key)) };
 }

@@ -287,9 +287,10 @@ export class NetworkReconciler implements Reconciler {
     const content = contentOf(policy);
     const live = this.#sent.get(keyOf(policy)) === 'removal' ? undefined : this.#live(policy);
     const asWanted = live && isDeepStrictEqual(contentOf(live), content) ? live : undefined;
-    if (asWanted && !this.#mayBeOther(policy)) return undefined;
+    const mayBeOther = this.#mayBeOther(policy);
+    if (asWanted && !mayBeOther) return undefined;
     const before = this.#appliedOf(policy);
-    const isMend = before !== undefined && !this.#mayBeOther(policy);
+    const isMend = before !== undefined && !mayBeOther;
     const has = { metadata: { annotations: { [LIGHTS_ANNOTATION]: content.lights ?? null } }, spec: mergePatch(live?.spec ?? {}, policy.spec) };
     return changeOf(isMend ? 'Mended' : live ? 'Changed' : 'Made', policy, { unlessAt: [before?.version, live?.metadata.resourceVersion].filter((version) => version !== undefined), has }, async () => {
       const { resourceVersion: version } = (await this.#put(policy, live)).metadata;

@@ -1,6 +1,7 @@
 // Labels and annotations by which the operator enforces are its own, in whatever namespace and by whatever subresource: data is let through to pods by them, and they say how long one may go on.
 import { GROUP } from '../../api/labels.js';
 import type { PodLike } from '../../policy/pod/podLike.js';
+import { changedKeys } from '../../policy/labelSelector.js';
 import type { Violation } from '../../policy/types.js';
 import { guard } from '../../policy/violation.js';
 import type { CheckContext } from './check.js';
@@ -19,7 +20,7 @@ export function operatorsMarks({ user, object, oldObject }: Change, { operatorUs
   if (user === operatorUser) return [];
   return (['labels', 'annotations'] as const).flatMap((kind) => {
     const [before, after] = [oldObject?.metadata?.[kind] ?? {}, object?.metadata?.[kind] ?? {}];
-    const changed = Object.keys({ ...before, ...after }).filter((key) => key.startsWith(`runtime.${GROUP}/`) && before[key] !== after[key]);
+    const changed = changedKeys(before, after).filter((key) => key.startsWith(`runtime.${GROUP}/`));
     return changed.map((key) => guard('OperatorLabel', `${KINDS[kind]} ${key} is written by ${operatorUser} only, not by ${user}`, oldObject ? `leave the ${KINDS[kind]} as it is` : `leave the ${KINDS[kind]} out; the operator writes what a pod needs`));
   });
 }

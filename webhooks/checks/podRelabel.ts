@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { compilePolicySet, type CompiledBisoRule } from '../../policy/compiledPolicySet.js';
 import { evaluate, MAX_LISTED, pinnedTo } from '../../policy/evaluate.js';
 import { MOST_LABELS } from '../../policy/expressionVariables.js';
-import { selects } from '../../policy/labelSelector.js';
+import { changedKeys, selects } from '../../policy/labelSelector.js';
 import type { PodLike } from '../../policy/pod/podLike.js';
 import { readPod } from '../../policy/pod/readPod.js';
 import { anyRegion } from '../../policy/regions.js';
@@ -44,7 +44,7 @@ function newViolations(set: PolicySet, facts: AdmissionFacts, before: Labels, no
 /** A pod is placed by the labels that it was admitted with: until then, none may bring it under a rule about where it runs. */
 function undecided(set: PolicySet, facts: AdmissionFacts, before: Labels): Violation[] {
   const after = facts.pod!.labels;
-  const changed = Object.keys({ ...before, ...after }).filter((key) => before[key] !== after[key]);
+  const changed = changedKeys(before, after);
   const isAnew = ({ policy, rule: { match = {}, requirement }, expression: compiled }: CompiledBisoRule) => {
     const expression = compiled?.ok ? compiled.expression : undefined;
     const isAboutPlace = !anyRegion(requirement.regions) || match.nodeSelector !== undefined || Boolean(expression?.needsNode);
