@@ -118,6 +118,15 @@ describe('the webhook server', () => {
     expect(stderr).toContain(`(receipt ${refused.receiptId})`);
   });
 
+  it('refuses the pods of a namespace that waits for its EncCluster, with a receipt that the chain holds', async () => {
+    await final('cluster.remove', { name: 'eu-cluster', uid: 'c1' });
+    let early = pod();
+    await until('the EncCluster to be gone', async () => (await create((early = pod()))).stderr.includes('NoEncCluster'));
+    expect(await receiptOf(early.metadata.name)).toMatchObject({ outcome: 'refused', code: 'RefusedByGuard' });
+    await final('cluster.put', { name: 'eu-cluster', uid: 'c2', generation: 1, spec: clusterSpec });
+    await until('the EncCluster to be followed', async () => (await create(pod())).code === 0);
+  });
+
   it('judges by a policy as soon as it is in force', async () => {
     const asked = () => pod({ nodeSelector: { [LABELS.region]: 'US' } });
     expect((await create(asked())).code).not.toBe(0);

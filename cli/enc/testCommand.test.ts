@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
@@ -216,6 +216,12 @@ spec:
   ])('tells what becomes of a pod of %s that reaches into its node', async (namespace, exitCode, says) => {
     const agent = file('agent.yaml', pod('  hostPID: true\n').replace('name: web', `name: agent\n  namespace: ${namespace}`));
     expect(await test(agent, inside, '--policies', sovereignty)).toMatchObject({ exitCode, printed: expect.stringMatching(says) as string });
+  });
+
+  it('fails a pod whose namespace is labelled to be enforced and selected by no EncCluster', async () => {
+    const ofOthers = file('others.yaml', `${readFileSync(path.join(library, '../examples/10-eu-cluster.yaml'), 'utf8')}  enforcedNamespaceSelector: { matchLabels: { team: other } }\n`);
+    const labelled = file('labelled.yaml', `${inEu}---\n{ apiVersion: v1, kind: Namespace, metadata: { name: default, labels: { enc.metanode.io/enforced: 'true' } } }`);
+    expect(await test(labelled, '--policies', ofOthers)).toMatchObject({ exitCode: 1, printed: expect.stringMatching(/^FAIL +Red +Pod default\/web +NoEncCluster/m) as string });
   });
 
   it('warns of what would be let in and then placed nowhere', async () => {

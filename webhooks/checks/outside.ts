@@ -2,6 +2,7 @@
 import { EXEMPT_NAMESPACES, SYSTEM_NAMESPACE } from '../../api/labels.js';
 import { having } from '../../api/only.js';
 import { compilePolicySet } from '../../policy/compiledPolicySet.js';
+import { asksForEnforcement, noEncCluster } from '../../policy/enforcingCluster.js';
 import { MOST_LABELS } from '../../policy/expressionVariables.js';
 import { keysOf } from '../../policy/labelSelector.js';
 import { hostAccessGuards } from '../../policy/pod/hostAccess.js';
@@ -36,6 +37,13 @@ const labelsOutside = async (namespace: string, context: CheckContext) => (EXEMP
 /** Of a namespace, for a request that no policy is asked about. */
 export const recordedLabels = (labels: Labels, context: CheckContext): Labels => (Object.keys(labels).length > MOST_LABELS ? enforcingLabels(labels, context) : labels);
 
+/** Not by the watch alone: whoever has removed the label tries again at once. */
+async function awaitsCluster({ operation, namespace: name }: AdmissionRequest, context: CheckContext): Promise<boolean> {
+  if (operation !== 'CREATE' || EXEMPT_NAMESPACES.includes(name) || holdsNobodyUp(name, context)) return false;
+  const asks = async (now: boolean) => asksForEnforcement({ name, labels: await context.namespaceLabels(name, now) });
+  return (await asks(false)) && asks(true);
+}
+
 /** A pod that is made, or is another than before; `refused`: what is wrong with it wherever it is. */
 export async function podOutside(request: AdmissionRequest, context: CheckContext, refused: readonly Violation[] = []): Promise<AdmissionFacts | null> {
   const pod = podOf(request);
@@ -43,6 +51,7 @@ export async function podOutside(request: AdmissionRequest, context: CheckContex
   const all = [...refused, ...(refusesHostAccess(request.namespace, context) ? reaching : reaching.map(noted))];
   // The operator's rights are there from the installation on.
   const guards = nothingToReach(context) ? all.filter(({ name }) => name === OPERATOR_ELSEWHERE) : all;
+  if (await awaitsCluster(request, context)) guards.unshift(noEncCluster(request.namespace));
   if (guards.length === 0) return null;
   const namespace = { name: request.namespace, labels: await labelsOutside(request.namespace, context) };
   return factsOf(request, context, { namespace, object: podObjectOf(request), guards });

@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import { LABELS } from '../../api/labels.js';
 import { admissionFacts } from '../../chain/ledger/admission/admissionShapes.js';
-import type { DataFacts } from '../../policy/types.js';
+import type { DataFacts, PolicySet } from '../../policy/types.js';
 import type { KubeObject } from '../admission/review.js';
 import { ENFORCED, policySet, testContext, testPod, testRequest } from '../testing/samples.js';
 import { ScriptedChain } from '../testing/scriptedChain.js';
@@ -40,6 +40,33 @@ it('says of a namespace where nobody is held up only what tells that nothing enf
   const facts = await checkPod(testRequest({ namespace: 'network-plugin', object: testPod({ spec: spec({ hostPID: true }) }) }), context);
   expect(facts).toMatchObject({ namespace: { labels: { [LABELS.enforced]: 'false' } }, guards: [{ name: 'HostAccess', action: 'audit' }] });
   expect(() => admissionFacts(facts, 'facts')).not.toThrow();
+});
+
+describe('a namespace that is labelled to be enforced, while no EncCluster selects it', () => {
+  const [{ spec: registered, ...named }] = policySet().clusters as [PolicySet['clusters'][number]];
+  const ofOthers = { ...named, spec: { ...registered, enforcedNamespaceSelector: { matchLabels: { team: 'other' } } } };
+  const contextOf = (watched: Record<string, string>, live = watched, clusters: PolicySet['clusters'] = []) => ({
+    ...testContext(new ScriptedChain(policySet({ clusters }))),
+    namespaceLabels: (_name: string, now = false) => Promise.resolve(now ? live : watched),
+  });
+
+  it.each([['none is registered', []], ['only that of others is', [ofOthers]]])('gets no pod where %s, with facts that validators take', async (_, clusters) => {
+    const facts = admissionFacts(await checkPod(testRequest(), contextOf(ENFORCED, ENFORCED, clusters)), 'facts');
+    expect(facts).toMatchObject({ cluster: null, guards: [{ name: 'NoEncCluster', action: 'reject_workload' }] });
+  });
+
+  it('gets pods as soon as the label is gone, whatever the watch says', async () => {
+    expect(await checkPod(testRequest(), contextOf(ENFORCED, {}))).toBeNull();
+  });
+
+  it('keeps the pods that it has: they may be changed', async () => {
+    const request = testRequest({ operation: 'UPDATE', oldObject: testPod(), object: testPod({ spec: { activeDeadlineSeconds: 1 } }) });
+    expect(await checkPod(request, contextOf(ENFORCED))).toBeNull();
+  });
+
+  it.each(['kube-system', 'kube-public', 'enc-system', 'network-plugin'])('holds up no pod if it is %s, which nobody can enforce', async (namespace) => {
+    expect(await checkPod(testRequest({ namespace }), contextOf(ENFORCED))).toBeNull();
+  });
 });
 
 it.each([

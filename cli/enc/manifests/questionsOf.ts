@@ -1,7 +1,7 @@
 // What the webhooks would ask about the pods that manifests make: pods, everything that has a pod template, and Workloads.
 import type { Workload, WorkloadSpec } from '../../../api/index.js';
 import { COMMITTED_LABELS, EXEMPT_NAMESPACES, GROUP, LABELS, NAME_LABEL, SCHEDULER_NAME } from '../../../api/labels.js';
-import { enforcingCluster } from '../../../policy/enforcingCluster.js';
+import { asksForEnforcement, enforcingCluster, noEncCluster } from '../../../policy/enforcingCluster.js';
 import { keysOf } from '../../../policy/labelSelector.js';
 import { asCreated } from '../../../policy/pod/asCreated.js';
 import { dataFactsFrom } from '../../../policy/pod/dataFacts.js';
@@ -92,7 +92,7 @@ function guardsOf(manifest: Manifest, set: PolicySet, now: number, enforcing: st
 /** Policies in files may come without the EncCluster that they are for: it counts as one with the default selector. */
 function clusterOf(set: PolicySet, namespace: { name: string; labels: Record<string, string> }, isKnown: boolean): string | null {
   const [first] = set.clusters;
-  const isEnforced = !EXEMPT_NAMESPACES.includes(namespace.name) && (first ? !isKnown : namespace.labels[LABELS.enforced] === 'true');
+  const isEnforced = asksForEnforcement(namespace) && !(first && isKnown);
   return enforcingCluster(set, namespace) ?? (isEnforced ? (first?.name ?? 'not-registered') : null);
 }
 
@@ -149,6 +149,7 @@ function questionOf(manifest: Manifest, given: PodLike, { set, namespace: fallba
   if (cluster === null) {
     const facts = { ...asked, data: null, pod: null, guards: [] };
     if (isWorkload(manifest)) return { file, object, facts: { ...facts, guards: [notEnforced(namespace)] }, warnings: [] };
+    if (asksForEnforcement(facts.namespace)) return { file, object, facts: { ...facts, guards: [noEncCluster(namespace)] }, warnings: [] };
     return outside(given, { file, object, facts });
   }
   const { spec = {} } = given;
