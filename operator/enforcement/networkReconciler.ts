@@ -12,10 +12,9 @@ import type { Doable, Journal } from '../journal/journal.js';
 import type { Informer } from '../../kube/informer.js';
 import type { PassResult, Reconciler } from '../runtime/controller.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
-import { isDeclined, isKubeError, isOfObject, isTooLarge, KubeError } from '../../kube/kubeError.js';
+import { isOfObject, KubeError } from '../../kube/kubeError.js';
 import { keyOf, RESOURCES, within, type KubeList, type Pod } from '../../kube/kubeObject.js';
 import type { OperatorMetrics } from '../runtime/metrics.js';
-import { serverSideApply } from '../../kube/serverSideApply.js';
 import { mergePatch } from '../runtime/statusWriter.js';
 import type { Notice } from '../notices/notice.js';
 import { nextLate, readOwed, toldOf, type NoticeBook, type Owed } from '../notices/noticeBook.js';
@@ -26,6 +25,7 @@ import { answered, QuestionBook, writtenOf, type Question, type Questions } from
 import { HeldCuts } from './heldCuts.js';
 import { NetworkPolicyPending, type NetworkGate } from './networkGate.js';
 import { CUT_POLICY, cutPolicy, LIGHTS_ANNOTATION, nextEnd, nextWindow, NOTICES_ANNOTATION, wantedPolicies, type NetworkPolicy } from './networkPolicies.js';
+import { contentOf, NetworkPolicyWriter, REMEMBERED } from './networkPolicyWriter.js';
 import { OpenCuts } from './openCuts.js';
 import { cuts } from './openedBy.js';
 import type { RunningPods } from './runningPods.js';
@@ -57,8 +57,6 @@ interface Change extends Doable {
   code: 'Made' | 'Changed' | 'Mended' | 'Removed';
 }
 
-const contentOf = ({ spec, metadata }: NetworkPolicy) => ({ spec, lights: metadata.annotations?.[LIGHTS_ANNOTATION] });
-
 function changeOf(code: Change['code'], policy: NetworkPolicy, trace: Pick<Trace, 'uid' | 'unlessAt' | 'has'>, write: Doable['do']): Change {
   const { name, namespace = '' } = policy.metadata;
   return {
@@ -71,33 +69,24 @@ function changeOf(code: Change['code'], policy: NetworkPolicy, trace: Pick<Trace
   };
 }
 
-type Sent = 'write' | 'removal';
-interface Applied {
-  content: object;
-  version: string | undefined;
-}
-
 const noticesOf = ({ metadata }: NetworkPolicy) => metadata.annotations?.[NOTICES_ANNOTATION];
 
-/** Namespaces. */
-const REMEMBERED = 20_000;
 /** In one pass, and their removal calls for the next: anybody can give thousands our label, and the wanted ones would wait for all. */
 const MOST_REMOVED = 64;
 const LONGEST_WAIT_MS = 24 * 60 * 60_000;
 
 export class NetworkReconciler implements Reconciler {
   readonly name = 'NetworkPolicy';
-  /** By namespace and name: as last applied, and its resourceVersion then. What differs from it was changed by somebody else. */
-  readonly #applied = boundedCache<Map<string, Applied>>(REMEMBERED);
-  /** By namespace/name, what was sent since a policy was last applied: the watch may still have it as it was before. */
-  readonly #sent = boundedCache<Sent>(REMEMBERED);
+  readonly #writer: NetworkPolicyWriter;
   readonly #held = new HeldCuts(() => this.sources.now());
   /** By namespace, the removal of its cut, which may be under way. */
   readonly #uncutting = boundedCache<Promise<unknown>>(REMEMBERED);
   readonly #openCuts = new OpenCuts();
   #book: QuestionBook | undefined;
 
-  constructor(private readonly sources: NetworkSources) {}
+  constructor(private readonly sources: NetworkSources) {
+    this.#writer = new NetworkPolicyWriter(sources.api);
+  }
 
   async reconcile(namespace: string): Promise<PassResult> {
     // It is gone, and its NetworkPolicies go with it; or the watch lags, and it may well be enforced.
@@ -107,7 +96,7 @@ export class NetworkReconciler implements Reconciler {
     this.#held.review(namespace);
     const set = this.sources.client.policySet();
     const wanted = await this.#wanted(namespace, set);
-    if (wanted.policies.length + this.#present(namespace).length === 0 && !this.#held.has(namespace)) this.#forget(namespace);
+    if (wanted.policies.length + this.#present(namespace).length === 0 && !this.#held.has(namespace)) this.#writer.forget(namespace);
     const faults = new Map<string, unknown>();
     const unwanted = this.#present(namespace).filter((policy) => !this.#isCutting(policy) && !wanted.policies.some(({ metadata }) => metadata.name === policy.metadata.name));
     const changes = unwanted.slice(0, MOST_REMOVED).map((policy) => this.#removal(policy));
@@ -206,10 +195,10 @@ export class NetworkReconciler implements Reconciler {
     const { api, running } = this.sources;
     const cut = cutPolicy(namespace);
     if (this.#held.has(namespace) || running.inNamespace(namespace).some(isCut)) return true;
-    if (!this.#live(cut) && !this.#appliedOf(cut)) return false;
+    if (!this.#live(cut) && !this.#writer.appliedOf(cut)) return false;
     const labelled = await api.get<KubeList<Pod>>(within(namespace, RESOURCES.Pod).collection, { labelSelector: `${RUNTIME_LABELS.cut}=true`, limit: 1 }).catch(() => undefined);
     if (labelled?.items.length !== 0 || labelled.metadata.continue) this.#held.hold(namespace);
-    else if (!this.#held.has(namespace)) this.#forget(namespace, [CUT_POLICY]);
+    else if (!this.#held.has(namespace)) this.#writer.forget(namespace, [CUT_POLICY]);
     return this.#held.has(namespace);
   }
 
@@ -271,7 +260,7 @@ export class NetworkReconciler implements Reconciler {
     const { name, namespace = '', uid } = policy.metadata;
     return changeOf('Removed', policy, { uid, has: 'gone' }, async () => {
       if (this.#isCutting(policy)) return false;
-      const removal = this.#remove(policy);
+      const removal = this.#writer.remove(policy);
       if (name === CUT_POLICY) this.#uncutting.set(namespace, Promise.allSettled([removal]));
       return removal;
     });
@@ -285,37 +274,27 @@ export class NetworkReconciler implements Reconciler {
   #changeTo(policy: NetworkPolicy): Change | undefined {
     const { name, namespace = '' } = policy.metadata;
     const content = contentOf(policy);
-    const live = this.#sent.get(keyOf(policy)) === 'removal' ? undefined : this.#live(policy);
+    const live = this.#writer.mayBeGone(policy) ? undefined : this.#live(policy);
     const asWanted = live && isDeepStrictEqual(contentOf(live), content) ? live : undefined;
-    const mayBeOther = this.#mayBeOther(policy);
+    const mayBeOther = this.#writer.mayBeOther(policy);
     if (asWanted && !mayBeOther) return undefined;
-    const before = this.#appliedOf(policy);
+    const before = this.#writer.appliedOf(policy);
     const isMend = before !== undefined && !mayBeOther;
     const has = { metadata: { annotations: { [LIGHTS_ANNOTATION]: content.lights ?? null } }, spec: mergePatch(live?.spec ?? {}, policy.spec) };
     return changeOf(isMend ? 'Mended' : live ? 'Changed' : 'Made', policy, { unlessAt: [before?.version, live?.metadata.resourceVersion].filter((version) => version !== undefined), has }, async () => {
       const { resourceVersion: version } = (await this.#put(policy, live)).metadata;
       // It changed nothing: the watch has yet to tell of what was written last, or was right.
-      const isSame = [this.#appliedOf(policy)?.version, asWanted?.metadata.resourceVersion].includes(version);
-      this.#remember(policy, { content, version });
+      const isSame = [this.#writer.appliedOf(policy)?.version, asWanted?.metadata.resourceVersion].includes(version);
+      this.#writer.remember(policy, version);
       if (isMend && !isSame && name === CUT_POLICY) this.#openCuts.mended(namespace);
       return !isSame;
     });
   }
 
-  /** By what was done from here, whatever the watch says. */
-  #mayBeOther(policy: NetworkPolicy): boolean {
-    const applied = this.#appliedOf(policy);
-    return this.#sent.has(keyOf(policy)) || (applied !== undefined && !isDeepStrictEqual(applied.content, contentOf(policy)));
-  }
-
-  #appliedOf({ metadata: { name, namespace = '' } }: NetworkPolicy): Applied | undefined {
-    return this.#applied.get(namespace)?.get(name);
-  }
-
   async #put(policy: NetworkPolicy, live: NetworkPolicy | undefined): Promise<NetworkPolicy> {
     const { name, namespace = '' } = policy.metadata;
     try {
-      const stored = await this.#takeAway(await this.#made(policy, live), policy);
+      const stored = await this.#writer.put(policy, live);
       if (name === CUT_POLICY && !cuts(stored, this.sources.dns)) throw new KubeError('Forbidden', 403, `NetworkPolicy ${CUT_POLICY} is changed as it is written, as by a mutating webhook: exempt it`);
       return stored;
     } catch (error) {
@@ -328,73 +307,7 @@ export class NetworkReconciler implements Reconciler {
   /** Of one that is as wanted: who was told of the flows changes nothing about them. */
   async #keep(policy: NetworkPolicy): Promise<void> {
     const live = this.#live(policy)!;
-    const written = noticesOf(live) === noticesOf(policy) ? undefined : await this.#made(policy, live);
-    this.#remember(policy, { content: contentOf(policy), version: written?.metadata.resourceVersion ?? this.#appliedOf(policy)?.version ?? live.metadata.resourceVersion });
-  }
-
-  /** What is not wanted any more may go without being removed from here, as with its namespace. The watch may have told nothing of it yet. */
-  #forget(namespace: string, names?: readonly string[]): void {
-    const applied = this.#applied.get(namespace);
-    for (const name of names ?? [...(applied?.keys() ?? [])]) if (applied?.delete(name)) this.#sent.set(`${namespace}/${name}`, 'write');
-    if (applied?.size === 0) this.#applied.delete(namespace);
-  }
-
-  async #send<T>(policy: NetworkPolicy, what: Sent, request: () => Promise<T>): Promise<T> {
-    const key = keyOf(policy);
-    const before = this.#sent.get(key);
-    // To write again what was applied last makes nothing else of it: whoever has a mend fail is counted at the next try.
-    if (what === 'removal' || !this.#appliedOf(policy) || this.#mayBeOther(policy)) this.#sent.set(key, what);
-    try {
-      return await request();
-    } catch (error) {
-      if (isDeclined(error) && before) this.#sent.set(key, before);
-      else if (isDeclined(error)) this.#sent.delete(key);
-      throw error;
-    }
-  }
-
-  #remember({ metadata: { name, namespace = '' } }: NetworkPolicy, applied: Applied): void {
-    this.#sent.delete(`${namespace}/${name}`);
-    this.#applied.set(namespace, (this.#applied.get(namespace) ?? new Map<string, Applied>()).set(name, applied));
-  }
-
-  /** Anew where somebody has filled its annotations or labels until ours do not fit any more. */
-  async #made(policy: NetworkPolicy, live: NetworkPolicy | undefined): Promise<NetworkPolicy> {
-    const apply = () => this.#send(policy, 'write', () => serverSideApply<NetworkPolicy>(this.sources.api, RESOURCES.NetworkPolicy, policy));
-    try {
-      return await apply();
-    } catch (error) {
-      if (live && (isKubeError(error, 'Invalid') || isTooLarge(error))) await this.#remove(live);
-      else if (isKubeError(error, 'Http500') && isOfObject(error)) await this.#clear(policy, { annotations: null }).catch(() => Promise.reject(error));
-      else throw error;
-      return apply();
-    }
-  }
-
-  /** With its managed fields: a time in them that is in the year 10000 by UTC fails every patch that keeps it. */
-  #clear({ metadata: { name, namespace, uid } }: NetworkPolicy, metadata: object): Promise<unknown> {
-    return this.sources.api.patch(RESOURCES.NetworkPolicy.path(name, namespace), 'application/merge-patch+json', { metadata: { uid, managedFields: [{}], ...metadata } });
-  }
-
-  /** Applying leaves what it does not state to whoever wrote it: rules that somebody added to a cut would open it for good. */
-  async #takeAway(live: NetworkPolicy, wanted: NetworkPolicy): Promise<NetworkPolicy> {
-    const { name, namespace, uid } = live.metadata;
-    const patch = mergePatch(live.spec, wanted.spec);
-    if (Object.keys(patch).length === 0) return live;
-    return this.sources.api.patch<NetworkPolicy>(RESOURCES.NetworkPolicy.path(name, namespace), 'application/merge-patch+json', { metadata: { uid }, spec: patch });
-  }
-
-  /** False where it was gone. */
-  async #remove(policy: NetworkPolicy): Promise<boolean> {
-    const { name, namespace = '', uid, finalizers = [] } = policy.metadata;
-    const remove = async () => {
-      // Held by one it would stay, and open for good what is closed: anybody may have made it, with our label.
-      if (finalizers.length > 0) await this.#clear(policy, { finalizers: null });
-      await this.sources.api.delete(RESOURCES.NetworkPolicy.path(name, namespace), { preconditions: { uid } });
-      return true;
-    };
-    const wasThere = await this.#send(policy, 'removal', () => remove().catch((error: unknown) => (isKubeError(error, 'NotFound', 'Conflict') ? false : Promise.reject(error))));
-    this.#applied.get(namespace)?.delete(name);
-    return wasThere;
+    const written = noticesOf(live) === noticesOf(policy) ? undefined : await this.#writer.apply(policy, live);
+    this.#writer.remember(policy, written?.metadata.resourceVersion ?? this.#writer.appliedOf(policy)?.version ?? live.metadata.resourceVersion);
   }
 }
