@@ -90,6 +90,8 @@ export const ENDPOINTS_ANNOTATION = `${GROUP}/endpoints`;
  * the annotations of a former one and leaves the labels. Not in the template, where it would replace the pods that run without it.
  */
 export const TEMPLATE_MARK = `${GROUP}/template`;
+/** On the operator's EndpointSlices, as an annotation: a hash of their endpoints and ports. */
+export const SLICE_MARK = `${GROUP}/content`;
 /** On a Workload's Job, as an annotation: the generation of the Workload that it was made of. */
 export const GENERATION_MARK = `${GROUP}/generation`;
 /** On a resource of this project, as an annotation: a number that the operator adds to its generation for the ledger, after a backup has set that back. */

@@ -51,6 +51,11 @@ describe('plan', () => {
 });
 
 describe('status', () => {
+  it('of a draft says so where other terms are in force under its name', () => {
+    const says = (one: Case) => status(seen({ signed: false, ...one })).conditions[1]!.message.includes('signed before');
+    expect([says({ onLedger: {}, otherTerms: true }), says({})]).toEqual([true, false]);
+  });
+
   it.each<[string, Case, string, string[]]>([
     ['draft', { signed: false }, 'Draft', ['Accepted=False/MissingSignatures', 'Ready=False/Draft']],
     ['sent', {}, 'Draft', ['Accepted=Unknown/Pending', 'Ready=Unknown/Pending']],

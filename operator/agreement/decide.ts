@@ -46,7 +46,7 @@ function conditions(seen: SeenAgreement): ConditionInput[] {
   const { object, hash, member, record, refused } = seen;
   const missing = missingSignatures(object.spec);
   if (!isDeployed(seen) && missing.length > 0) {
-    const message = `${missing.join(' and ')} must sign agreement hash ${hash}: kubectl enc agreement sign`;
+    const message = `${missing.join(' and ')} must sign agreement hash ${hash}: kubectl enc agreement sign${member?.state === 'InForce' ? '; the terms that were signed before under this name are in force' : ''}`;
     return [
       { type: 'Accepted', status: 'False', reason: 'MissingSignatures', message },
       { type: 'Ready', status: 'False', reason: 'Draft', message },

@@ -1,5 +1,5 @@
 // Whoever looks after a pod is told what was done to it, whatever becomes of the receipt.
-import { expect, it, onTestFinished, vi } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { LABELS, RUNTIME_LABELS } from '../../api/labels.js';
 import { ChainError } from '../../chain/client/chainError.js';
 import { payloadShapes } from '../../chain/ledger/payloadShapes.js';
@@ -157,7 +157,7 @@ it('what is to be moved is cut off where the API server does not let go of it, a
   expect(patched).toEqual([{ 'runtime.enc.metanode.io/cut': 'true' }]);
   expect(record).toHaveBeenCalledWith(pod, expect.objectContaining({ reason: 'ConnectionTerminated' }));
   // Once: it is tried again, and each time would leave another receipt.
-  Object.assign(pod.metadata.labels!, patched[0]);
+  Object.assign(pod.metadata, { resourceVersion: '2', labels: { ...pod.metadata.labels, ...patched[0] } });
   await expect(pass()).rejects.toThrow('denied the request');
 });
 
@@ -252,4 +252,41 @@ it('one pod of a ReplicaSet is moved at a time, though all are judged at once an
   running.remove('a');
   await reconciler.reconcile('c');
   expect(moved).toEqual(['a', 'c']);
+});
+
+describe('while the watch of pods lags', () => {
+  function forbidden(patch: (name: string) => Promise<unknown>, violationAction = euOnly.spec.violationAction) {
+    const api = { patch: vi.fn((path: string) => patch(path.split('/').at(-1)!)) };
+    const made = stand('app:1', taken, { client: { policySet: () => aPolicySet({ policies: [{ ...euOnly, spec: { ...euOnly.spec, violationAction } }] }) }, regions: { of: async () => 'US' }, api, now: () => NOON });
+    const ofReplicaSet = { labels: { 'pod-template-hash': 'h' }, ownerReferences: [{ apiVersion: 'apps/v1', kind: 'ReplicaSet', name: 'shop', uid: 'rs', controller: true }] };
+    const put = (uid: string, resourceVersion = '1') => made.running.put({ ...made.pod, metadata: { ...made.pod.metadata, ...ofReplicaSet, name: uid, uid, resourceVersion } });
+    for (const uid of ['a', 'b']) put(uid);
+    return { ...made, put, patched: () => api.patch.mock.calls.map(([path]) => path.split('/').at(-1)) };
+  }
+  async function aMinuteLater() {
+    const later = performance.now() + 60_000;
+    const clock = vi.spyOn(performance, 'now').mockImplementation(() => later);
+    onTestFinished(() => clock.mockRestore());
+    // What remembers for a time looks at the clock once a millisecond.
+    await new Promise((resolve) => setTimeout(resolve, 5));
+  }
+
+  it.each([
+    ['waits for a move that has begun: both would go when one new pod is ready', () => Promise.resolve(), ['a']],
+    ['does not wait long for one that failed', () => Promise.reject(new KubeError('Unreachable', 0, 'no answer')), ['a', 'b']],
+  ])('the next pod of a ReplicaSet %s', async (_, first, moved) => {
+    const { reconciler, patched } = forbidden((name) => (name === 'a' ? first() : Promise.resolve()));
+    await reconciler.reconcile('a').catch(() => undefined);
+    await aMinuteLater();
+    await reconciler.reconcile('b');
+    expect(patched()).toEqual(moved);
+  });
+
+  it.each(['migrate_workload', 'terminate_connection'] as const)('%s is carried out once, and again only on another copy that calls for it', async (action) => {
+    const { reconciler, put, patched } = forbidden(() => Promise.resolve(), action);
+    expect([await reconciler.reconcile('a'), await reconciler.reconcile('a')]).toEqual([{ receiptId: 'r' }, { quiet: 'the watch has yet to tell of what was done to it' }]);
+    put('a', '2');
+    await reconciler.reconcile('a');
+    expect(patched()).toEqual(['a', 'a']);
+  });
 });

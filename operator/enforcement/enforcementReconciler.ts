@@ -22,7 +22,7 @@ import { removePod } from '../scheduler/deletePod.js';
 import type { AdmissionBook } from './admissionBook.js';
 import type { ClusterDns } from './clusterDns.js';
 import { changedSince } from './changedSince.js';
-import { decide, STOP_WITHIN_S, TEMPLATE_HASHES, type Seen, type Step } from './decide.js';
+import { decide, MOVED_WITHIN_MS, STOP_WITHIN_S, TEMPLATE_HASHES, type Seen, type Step } from './decide.js';
 import { asksForNode, judge, type Judgement, type RunningPod } from './judge.js';
 import { namespaceNow } from './namespaceNow.js';
 import type { NetworkPolicy } from './networkPolicies.js';
@@ -60,7 +60,7 @@ export interface EnforcementSources {
 
 /** A certificate may be a block behind the pod that is seen bound. */
 const LOOK_TWICE_MS = 5_000;
-/** By then the copy of the cluster tells of a move that has begun. */
+/** By then the copy of the cluster tells of a move that has begun although its patch failed. */
 const TOLD_WITHIN_MS = 10_000;
 const LOOK_SOON_MS = 1_000;
 
@@ -82,7 +82,9 @@ export class EnforcementReconciler implements Reconciler {
   readonly name = 'RuntimeEnforcement';
   readonly #suspects = new Map<string, number>();
   /** By ReplicaSet, the pod whose move began last: all of them are judged at once when a policy changes, and would go when the first new one is ready. */
-  readonly #turns = boundedCache<string>(10_000, { ttl: TOLD_WITHIN_MS });
+  readonly #turns = boundedCache<string>(10_000, { ttl: MOVED_WITHIN_MS });
+  /** By uid, the last step that was taken, and on which copy: while the watch lags, each pass would take it again, with another receipt. */
+  readonly #taken = boundedCache<string>(10_000, { ttl: MOVED_WITHIN_MS });
   readonly #overtakings: Overtakings;
 
   constructor(private readonly sources: EnforcementSources) {
@@ -151,7 +153,8 @@ export class EnforcementReconciler implements Reconciler {
         return networkPoliciesOf(namespace) === undefined;
       },
     };
-    return this.#inTurn(pod, decide(seen));
+    const step = decide(seen);
+    return this.#taken.get(pod.metadata.uid) === stepOn(pod, step) ? { do: 'nothing', why: 'the watch has yet to tell of what was done to it' } : this.#inTurn(pod, step);
   }
 
   #inTurn(pod: Pod, step: Step): Step {
@@ -211,6 +214,7 @@ export class EnforcementReconciler implements Reconciler {
     }
     const done = await this.#asFarAsNeeded(pod, judgement, step);
     if (!done) return this.#forget(pod.metadata.uid, 'the pod is gone');
+    this.#taken.set(pod.metadata.uid, stepOn(pod, step));
     let receipt: ReceiptReference | undefined;
     try {
       const { transactionId: id, height } = await done.receipt;
@@ -232,10 +236,11 @@ export class EnforcementReconciler implements Reconciler {
 
   /** What the API server does not let be moved, as for somebody's webhook, is cut off; and what it does not let be cut off, as for a quota, its size or others' writes, goes. */
   async #asFarAsNeeded(pod: Pod, judgement: Judgement, step: Action): Promise<Done | undefined> {
-    const deed = { ...aboutPod(pod, judgement), ...this.#deedOf(pod, step) };
+    const deed = { ...aboutPod(pod, judgement), ...this.#deedOf(pod, step), seen: pod };
     const { faults, receipt } = await this.sources.journal.carryOut([deed]);
     if (faults.size === 0) return receipt && { step, what: deed.action, receipt };
     const error = faults.get(deed);
+    if (step.do === 'detach') this.#turns.set(turnOf(pod, step), pod.metadata.uid, { ttl: TOLD_WITHIN_MS });
     if (isCut(pod) || !isHindrance(error)) throw error;
     if (step.do === 'cut') return this.#asFarAsNeeded(pod, judgement, { do: 'stop', why: `it cannot be cut off: ${error.code === 'Invalid' ? withoutValues(error.message) : error.message}` });
     if (step.do !== 'detach' || (step.instead.do !== 'cut' && step.instead.do !== 'stop')) throw error;
@@ -293,6 +298,7 @@ export class EnforcementReconciler implements Reconciler {
 
   #forget(uid: string, quiet: string): PassResult {
     this.#suspects.delete(uid);
+    this.#taken.delete(uid);
     this.sources.running.setJudged(uid, undefined);
     return { quiet };
   }
@@ -300,6 +306,8 @@ export class EnforcementReconciler implements Reconciler {
 
 /** Any pod can name any owner. One that is cut off, and whose move fails again and again, takes no turn from those that are not. */
 const turnOf = (pod: Pod, { controller }: { controller: string }): string => JSON.stringify([pod.metadata.namespace, isCut(pod), controller]);
+
+const stepOn = ({ metadata }: Pod, step: Step): string => `${step.do} ${metadata.resourceVersion}`;
 
 /** Of this pod or its namespace: to ask again would not help. */
 const isHindrance = (error: unknown): error is KubeError => isKubeError(error, 'Overtaken') || isTooLarge(error) || (isKubeError(error, 'Forbidden', 'Invalid') && isOfObject(error));

@@ -387,6 +387,15 @@ describe('a deed whose answer is lost', () => {
     expect([told(), state.data]).toEqual([['cut a', 'restored a', 'cut a'], {}]);
   });
 
+  it.each([[{ cut: 'true' }, ['cut a', 'restored a']], [{}, ['restored a']]])('and that cannot be looked for is told if the next was decided on its trace: %j', async (labels, all) => {
+    const { state, outside, told, done, journal, deed } = lost();
+    vi.spyOn(outside, 'look').mockImplementationOnce(() => never() as never);
+    await done;
+    await journal.carryOut([{ ...deed, seen: { metadata: { name: 'a', uid: 'a', labels } }, action: 'restored a', trace: { ...deed.trace, has: { metadata: { labels: { cut: null } } } }, do: async () => state.cut.delete('a') }]);
+    await minutes(1);
+    expect(told()).toEqual(all);
+  });
+
   it('is told beside the same deed to the next object of its name', async () => {
     const { told, done, journal, deed } = lost();
     await done;

@@ -11,7 +11,7 @@ import { describeError } from '../../kube/describeError.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
 import { isDeclined, isDeclinedForGood } from '../../kube/kubeError.js';
 import { objectNamed } from '../../kube/objectNamed.js';
-import { RESOURCES } from '../../kube/kubeObject.js';
+import { RESOURCES, type KubeObject } from '../../kube/kubeObject.js';
 import type { ChainWriter } from '../ledger/chainWriter.js';
 import type { Logger } from '../runtime/logger.js';
 import { asKept, isLeft, MOST_ACTIONS, reportOf, type Deed, type Report } from './deed.js';
@@ -27,6 +27,8 @@ export interface JournalSources {
 }
 
 export interface Doable extends Deed {
+  /** Its object, as it was when this was decided: it may show what an earlier deed has left whose answer was lost. */
+  seen?: KubeObject;
   /** Resolves with false when there was nothing to do after all. */
   do(): Promise<boolean>;
 }
@@ -149,6 +151,7 @@ export class Journal {
   }
 
   async #try<D extends Doable>(id: string, deed: D, { done, faults }: Outcome<D>): Promise<void> {
+    if (deed.seen) this.#findTraces(deed, deed.seen);
     const end = this.#answerFor(id, deed);
     try {
       if (await deed.do()) done.push(deed);
@@ -157,6 +160,14 @@ export class Journal {
       if (!isDeclined(error)) return this.#doubt(deed);
     }
     end(done.at(-1) === deed);
+  }
+
+  /** Before `next` wipes them out. */
+  #findTraces(next: Deed, seen: KubeObject): void {
+    for (const [id, entry] of this.#owed) {
+      const [deed, ...others] = 'deeds' in entry ? entry.deeds : [];
+      if (deed && others.length === 0 && whatOf(deed) === whatOf(next) && isLeft(deed.trace, seen)) this.#seenDone.set(id, deed);
+    }
   }
 
   /** Returns what to call when it is known whether it was done. */

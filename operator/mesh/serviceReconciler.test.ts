@@ -1,6 +1,7 @@
 import { describe, expect, it, vi } from 'vitest';
 import { COMMITTED_LABELS } from '../../api/labels.js';
 import { TestChain } from '../../chain/ledger/testing/testChain.js';
+import { isLeft } from '../journal/deed.js';
 import { ChainWriter } from '../ledger/chainWriter.js';
 import type { Resolved } from '../resolver/serviceTable.js';
 import type { EventInput } from '../runtime/eventRecorder.js';
@@ -27,9 +28,10 @@ function world() {
     decided: { serviceId: 'payments/api', height: 7, targets: [1, 2].map((host) => ({ url: `http://10.0.0.${host}:8080`, nodeId: 'eu-1', weight: 500 })) },
   };
   const list = vi.fn(() => Promise.resolve({ items: [] as Partial<EndpointSlice>[] }));
+  const journal = journalTelling((report) => new ChainWriter(client, createMetrics()).send('reconcile.report', report));
   const reconciler = new ServiceReconciler({
     api: { patch, get: list } as unknown as KubeApi,
-    journal: journalTelling((report) => new ChainWriter(client, createMetrics()).send('reconcile.report', report)),
+    journal,
     events: { record: (_object, event) => Promise.resolve(void events.push(event)) },
     services: { get: () => now.service },
     endpointSlices: { byIndex: () => [...slices.values()] },
@@ -40,7 +42,7 @@ function world() {
     nodeAccounts: undefined,
   });
   const served = () => [...slices.values()].flatMap(({ endpoints }) => endpoints!.flatMap(({ addresses }) => addresses));
-  return { now, events, served, client, list, pass: () => reconciler.reconcile('payments/api') };
+  return { now, events, journal, slices, served, client, list, pass: () => reconciler.reconcile('payments/api') };
 }
 
 describe('a Service whose calls the chain shares', () => {
@@ -55,6 +57,14 @@ describe('a Service whose calls the chain shares', () => {
     now.decided = { ...now.decided, height: 9, targets: now.decided.targets.slice(1) };
     expect(await pass()).toHaveProperty('receiptId');
     expect(served()).toEqual(['10.0.0.2']);
+  });
+  it('has each write of a slice leave a trace of its own, or a receipt would be lost, or given for another write', async () => {
+    const { now, journal, slices, pass } = world();
+    const carryOut = vi.spyOn(journal, 'carryOut');
+    await pass();
+    now.decided = { ...now.decided, targets: now.decided.targets.slice(1) };
+    await pass();
+    expect(carryOut.mock.calls.map(([[deed]]) => isLeft(deed!.trace, [...slices.values()][0]))).toEqual([false, true]);
   });
   it('is asked for the slices of others while they lead somewhere, and then only when it has changed', async () => {
     const { now, events, list, pass } = world();

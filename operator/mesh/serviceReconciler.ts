@@ -1,6 +1,6 @@
 // Leads the calls of each Service that asks for it where the chain decided, by EndpointSlices: gather → decide → apply. Keys are namespace/name.
 import { boundedCache } from '../../api/boundedCache.js';
-import { COMMITTED_LABELS } from '../../api/labels.js';
+import { COMMITTED_LABELS, SLICE_MARK } from '../../api/labels.js';
 import { hashOfJson } from '../../chain/client/hashOfJson.js';
 import type { ChainClient } from '../../chain/client/types.js';
 import type { Doable, Journal } from '../journal/journal.js';
@@ -91,15 +91,16 @@ export class ServiceReconciler implements Reconciler {
   }
 
   #deedOf({ metadata: { name, namespace, uid } }: Service, slice: EndpointSlice, present: readonly EndpointSlice[], reason: string): Doable {
-    const { metadata, endpoints } = slice;
+    const { metadata, endpoints, ports } = slice;
+    // Tells this write from the one before and the next: its endpoints would fill the journal.
+    const annotations = { [SLICE_MARK]: hashOfJson(JSON.stringify([uid, endpoints, ports])).slice(0, 16) };
     const before = present.filter((one) => one.metadata.name === metadata.name);
     return {
       object: { kind: 'Service', namespace, name, uid },
       reason,
       action: `EndpointSlice ${metadata.name}: ${(endpoints ?? []).flatMap(({ addresses }) => addresses).join(', ') || 'empty'}`,
-      // Any change: nobody else writes it, and its endpoints would fill the journal.
-      trace: { kind: 'EndpointSlice', namespace, name: metadata.name, unlessAt: before.flatMap((one) => one.metadata.resourceVersion ?? []), has: {} },
-      do: () => serverSideApply(this.sources.api, RESOURCES.EndpointSlice, slice).then(() => true),
+      trace: { kind: 'EndpointSlice', namespace, name: metadata.name, unlessAt: before.flatMap((one) => one.metadata.resourceVersion ?? []), has: { metadata: { annotations } } },
+      do: () => serverSideApply(this.sources.api, RESOURCES.EndpointSlice, { ...slice, metadata: { ...metadata, annotations } }).then(() => true),
     };
   }
 

@@ -9,6 +9,7 @@ import { wantedChild } from '../workload/child.js';
 import { isLeft } from '../journal/deed.js';
 import { childDeed } from './childDeed.js';
 import { carryOut, type Hands } from './carryOut.js';
+import type { ChildStep } from './plan.js';
 
 const notThere = () => Promise.reject(new KubeError('NotFound', 404, 'deployments.apps "web" not found'));
 const ownedBy = (uid: string) => [{ apiVersion: 'enc.metanode.io/v1alpha1', kind: 'Workload', name: 'web', uid }] satisfies OwnerReference[];
@@ -105,5 +106,23 @@ describe('the template of a Deployment', () => {
   it('is put back whole where it is invalid with what others have written, and for nothing else that is', async () => {
     expect(await written(object, 'spec.template.spec.containers[0].readinessProbe.tcpSocket: Forbidden: may not specify more than 1 handler type')).toEqual([object, ...whole]);
     await expect(written(object, 'denied request: too many replicas')).rejects.toThrow('too many replicas');
+  });
+});
+
+describe('while the copy of a child is behind, its receipt says', () => {
+  const child = (uid: string, generation: number) => ({ metadata: { name: 'web', namespace: 'payments', uid, generation } });
+  const actionsOf = async (hands: object, step: ChildStep) => (await carryOut(hands as Hands, RESOURCES.Workload, step.object, [step], async () => undefined)).actions;
+
+  it.each([
+    ['nothing of one that was made a moment ago', undefined, child('a', 1), []],
+    ['that one was changed which was made a moment ago', undefined, child('a', 2), ['changed Job web']],
+    ['that one was made anew, whatever the generation of the former', child('a', 1), child('b', 1), ['created Job web']],
+  ])('%s', async (_, live, answer, actions) => {
+    const hands = { api: { patch: async () => answer }, lastApplied: { uid: 'a', generation: 1 } };
+    expect(await actionsOf(hands, { do: 'apply', resource: RESOURCES.Job, object: answer, live })).toEqual(actions);
+  });
+
+  it('nothing of deleting one that was gone', async () => {
+    expect(await actionsOf({ api: { delete: notThere } }, { do: 'delete', resource: RESOURCES.Job, object: child('a', 1) })).toEqual([]);
   });
 });

@@ -12,20 +12,27 @@ import { actionOf } from './childDeed.js';
 import type { ChildStep, Outcome, Step, TransactionStep } from './plan.js';
 import { hasOthersTemplate, replaceTemplate } from './wholeTemplate.js';
 
+export type ChildVersion = Pick<ObjectMeta, 'uid' | 'generation'>;
+
 export interface Hands {
   api: KubeApi;
   chain: ChainWriter;
   beforeChild?(step: ChildStep): Promise<void>;
+  /** The child as the last apply left it, which the copy of the cluster may not have yet. */
+  lastApplied?: ChildVersion | undefined;
 }
 
 /** The results of these say that nothing had to be changed. */
 const NO_CHANGE: readonly string[] = ['Unchanged', 'Absent'];
 
-async function remove({ api }: Hands, { path }: ResourceType, { metadata: { name, namespace, uid } }: KubeObject): Promise<void> {
+/** False where it was gone. */
+async function remove({ api }: Hands, { path }: ResourceType, { metadata: { name, namespace, uid } }: KubeObject): Promise<boolean> {
   try {
     await api.delete(path(name, namespace), { propagationPolicy: 'Background', preconditions: { uid } });
+    return true;
   } catch (error) {
     if (!isKubeError(error, 'NotFound')) throw error;
+    return false;
   }
 }
 
@@ -98,12 +105,12 @@ async function carryOutStep(hands: Hands, step: Step, resource: ResourceType, ob
       if (step.resource === RESOURCES.Deployment && (await hasOthersTemplate(hands.api, step.object, step.live))) await replaceTemplate(hands.api, step.object).catch(unlessUndeclared);
       const now = await applyChild(hands, step.resource, step.object);
       outcome.applied.push(now);
-      if (!step.live || step.live.metadata.generation !== now.metadata.generation) outcome.actions.push(actionOf(step));
+      const before = [step.live?.metadata, hands.lastApplied].filter((one) => one !== undefined && one.uid === now.metadata.uid);
+      if (before.every((one) => one!.generation !== now.metadata.generation)) outcome.actions.push(actionOf(step, before.length > 0));
       return;
     }
     case 'delete':
-      await remove(hands, step.resource, step.object);
-      outcome.actions.push(actionOf(step));
+      if (await remove(hands, step.resource, step.object)) outcome.actions.push(actionOf(step));
   }
 }
 

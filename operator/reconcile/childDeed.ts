@@ -5,8 +5,8 @@ import type { Deed, Trace } from '../journal/deed.js';
 import type { ChildStep } from './plan.js';
 
 /** As its receipt says it. */
-export function actionOf(step: ChildStep): string {
-  const did = step.do === 'delete' ? 'deleted' : step.live ? 'changed' : 'created';
+export function actionOf(step: ChildStep, wasThere = step.do === 'delete' || step.live !== undefined): string {
+  const did = step.do === 'delete' ? 'deleted' : wasThere ? 'changed' : 'created';
   return `${did} ${step.resource.kind} ${step.object.metadata.name}`;
 }
 

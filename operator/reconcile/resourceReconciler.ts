@@ -12,7 +12,7 @@ import type { DescribedError } from '../../kube/describeError.js';
 import type { Informer } from '../../kube/informer.js';
 import { RESOURCES } from '../../kube/kubeObject.js';
 import { StatusWriter } from '../runtime/statusWriter.js';
-import { carryOut, type Hands } from './carryOut.js';
+import { carryOut, type ChildVersion, type Hands } from './carryOut.js';
 import { childDeed } from './childDeed.js';
 import type { Outcome, Plan } from './plan.js';
 import { REFUSAL_STANDS_MS } from './registration.js';
@@ -57,6 +57,7 @@ interface Memory {
   tried?: number;
   /** Of the last pass, while that has not written its status. */
   urgent?: Urgent | undefined;
+  lastApplied?: ChildVersion;
   /** Its release has a receipt: only the finalizer is left. */
   isReleased?: true;
 }
@@ -149,7 +150,7 @@ export class ResourceReconciler<R extends Resource, Seen> implements Reconciler 
     // Its removal would have another receipt at each try.
     const steps = this.#memoryOf(object).isReleased ? plan.steps.filter((step) => step.do !== 'transaction') : plan.steps;
     const outcome = await carryOut(
-      { ...this.hands, beforeChild: (step) => page.write(childDeed(object, step)) },
+      { ...this.hands, lastApplied: this.#memoryOf(object).lastApplied, beforeChild: (step) => page.write(childDeed(object, step)) },
       this.#resource,
       object,
       steps,
@@ -159,6 +160,7 @@ export class ResourceReconciler<R extends Resource, Seen> implements Reconciler 
         memory.isReleased = true;
       },
     );
+    for (const { metadata: { uid, generation } } of outcome.applied) this.#memoryOf(object).lastApplied = { uid, generation };
     this.kind.applied?.(object, outcome);
     if (outcome.released) return { outcome };
     this.#remember(key, object, policyHeight, outcome);

@@ -31,6 +31,17 @@ it('leaves no receipts without end', async () => {
   expect(waiting.size).toBe(0);
 });
 
+it('a pod that went before its verdict was in a block is released when that is', async () => {
+  const send = vi.fn(async () => ({ outcome: 'applied', transactionId: 't' }));
+  const ledger: { value?: object } = {};
+  const sources = { pod: () => undefined, chain: { send }, client: { getState: async () => ledger }, usage: () => undefined, waiting: new WaitingPods({ addAfter: () => undefined }, () => 0) };
+  const reconciler = new SchedulerReconciler(sources as unknown as SchedulerSources);
+  await reconciler.reconcile('u');
+  expect([send.mock.calls.length, reconciler.awaitsVerdict('u')]).toEqual([0, true]);
+  ledger.value = {};
+  expect([await reconciler.reconcile('u'), reconciler.awaitsVerdict('u')]).toEqual([{ receiptId: 't' }, false]);
+});
+
 it('says the same as long as policies refuse a pod, so that it makes one event and no end of them', async () => {
   const pod = { metadata: { name: 'p', namespace: 'free', uid: 'u' }, spec: { schedulerName: 'enc-scheduler', containers: [] } } as unknown as Pod;
   let height = 1;
@@ -284,6 +295,21 @@ describe('a pod that was placed and cannot get to its node', () => {
     lost.add('eu-1');
     await reconciler.reconcile('u');
     expect([send.mock.calls.map(([type]) => type), boundTo(), api.delete.mock.calls]).toEqual([['placement.request', 'placement.request'], ['eu-1', 'eu-2'], []]);
+  });
+
+  it.each([
+    ['is asked for again where a late request has placed it elsewhere', { height: 2, targetNode: 'eu-2', explanation: {} }, 2, 'eu-2'],
+    ['is asked for again where a late request has taken its place', undefined, 2, 'eu-2'],
+    ['costs no transaction where its place is the same', { height: 1, targetNode: 'eu-1', explanation: {} }, 1, 'eu-1'],
+  ])('for its binding is refused: %s', async (_, decision, requests, node) => {
+    const { reconciler, api, sources, send, boundTo } = stand({});
+    Object.assign(sources.client, { getState: async (key: string) => ({ value: key === stateKeys.decision('u') ? decision : { version: 2 }, height: 2 }) });
+    for (let passes = 0; passes < 2; passes++) {
+      api.create.mockRejectedValueOnce(new KubeError('Forbidden', 403, 'denied'));
+      await expect(reconciler.reconcile('u')).rejects.toThrow('denied');
+    }
+    await reconciler.reconcile('u');
+    expect([send.mock.calls.length, boundTo().at(-1)]).toEqual([requests, node]);
   });
 
   it('which others have filled meanwhile: is not bound there, but placed again', async () => {

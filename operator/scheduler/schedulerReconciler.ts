@@ -15,7 +15,7 @@ import { isLeftOut } from '../ledger/isLeftOut.js';
 import { LedgerVersion } from '../ledger/ledgerVersion.js';
 import type { PassResult, Reconciler } from '../runtime/controller.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
-import { ifThere } from '../../kube/kubeError.js';
+import { ifThere, isKubeError } from '../../kube/kubeError.js';
 import { RESOURCES, type Pod } from '../../kube/kubeObject.js';
 import { whyLeftOut } from '../../kube/largeObjects.js';
 import { isOutline, specHashOf } from '../podCopy.js';
@@ -84,6 +84,7 @@ interface Memory {
   deferred: number;
 }
 
+type Transition = Extract<PodStep, { do: 'transition' }>;
 type Preemption = NonNullable<WaitingRecord['preemption']>;
 /** Where pods of others leave a node all the time, the ledger is always behind. */
 const DEFERRED = { most: 3, ms: 1_000 };
@@ -146,10 +147,14 @@ export class SchedulerReconciler implements Reconciler {
       case 'evict':
         return this.#evict(pod!, step.reason, memory);
       case 'transition':
-        // One whose verdict is about to be final is found at the next sweep.
-        if (step.to === 'Released' && !memory.decision && !(await this.#isAdmitted(uid))) return { quiet: 'it is gone, and the ledger never had it' };
-        return this.#transition(uid, step, memory);
+        return step.to === 'Released' && !memory.decision ? this.#releaseIfAdmitted(uid, step, memory) : this.#transition(uid, step, memory);
     }
+  }
+
+  /** Its verdict may be on its way, and its request behind that, as while the chain halts: it is queued again when it is admitted. */
+  async #releaseIfAdmitted(uid: string, step: Transition, memory: Memory): Promise<PassResult> {
+    memory.tooEarly ||= 1;
+    return (await this.#isAdmitted(uid)) ? this.#transition(uid, step, memory) : { quiet: 'it is gone, and the ledger never had it' };
   }
 
   async showFailure(uid: string, { code, message }: { code: string; message: string }): Promise<void> {
@@ -253,9 +258,18 @@ export class SchedulerReconciler implements Reconciler {
     try {
       return await this.#bind(pod, memory);
     } catch (error) {
+      if (isKubeError(error, 'Forbidden')) await this.#forgetIfOther(pod, memory);
       if (!(error instanceof VolumePending || error instanceof NodeFull) || !(await this.#version.isSecond())) throw error;
       return this.#placeAgain(pod, memory);
     }
+  }
+
+  /** A request that was given up may have been executed since, and have placed it elsewhere: the webhooks would refuse its binding for ever. */
+  async #forgetIfOther(pod: Pod, memory: Memory): Promise<void> {
+    const { height } = memory.decision!;
+    if ((await this.#readDecision(pod.metadata.uid, height))?.height === height) return;
+    delete memory.decision;
+    this.sources.room.giveUp(pod);
   }
 
   /** Whether it stays where it was placed is for the ledger to say. */
@@ -381,7 +395,7 @@ export class SchedulerReconciler implements Reconciler {
     return receiptId === '' ? {} : { receiptId };
   }
 
-  async #transition(uid: string, { to, reason }: Extract<PodStep, { do: 'transition' }>, memory: Memory): Promise<PassResult> {
+  async #transition(uid: string, { to, reason }: Transition, memory: Memory): Promise<PassResult> {
     // What it uses while it runs is of its end to say.
     const usage = to === 'Running' ? undefined : this.sources.usage(uid);
     const result = await this.sources.chain.send('placement.transition', { podUid: uid, to, reason: cutText(reason, 500), ...(usage ? { usage } : {}) });

@@ -54,7 +54,8 @@ function seen({
     preview: preview && ({ decision: 'allow', light: 'Green', message: 'allowed', ...preview } as Verdict),
   };
 }
-const did = (one: Case) => plan(seen(one)).steps.map((step) => (step.do === 'transaction' ? step.type : step.do));
+const stepsOf = (given: SeenWorkload) => plan(given).steps.map((step) => (step.do === 'transaction' ? step.type : step.do));
+const did = (one: Case) => stepsOf(seen(one));
 const pod = (conditions: { type: string; status: string; message?: string }[]): Pod => ({
   metadata: { name: 'p', namespace: 'default', uid: 'p' },
   spec: {},
@@ -63,6 +64,39 @@ const pod = (conditions: { type: string; status: string; message?: string }[]): 
 const waitingFor = (reason: string): Pod => ({ ...pod([]), status: { containerStatuses: [{ name: 'app', state: { waiting: { reason, message: 'says the kubelet' } } }] } });
 const ready = pod([{ type: 'Ready', status: 'True' }]);
 const done = [{ type: 'Complete', status: 'True' }];
+
+describe('a Job’s Workload that was changed', () => {
+  function changed(one: Case, templateHash = 'other'): SeenWorkload {
+    const given = seen({ kind: 'Job', child: 'drifted', ...one });
+    given.object.metadata.generation = 2;
+    if (given.child) given.child.metadata.annotations = { [GENERATION_MARK]: '1' };
+    return { ...given, registration: { ...given.registration, generation: 2, templateHash } };
+  }
+
+  it.each<[string, Case, string[]]>([
+    ['has a pod', { pods: [ready] }, []],
+    ['runs', { state: 'Running' }, []],
+    ['is complete', { state: 'Running', conditions: done }, ['workload.transition']],
+    ['has its end on the ledger', { state: 'Completed', conditions: done }, []],
+  ])('when it %s stays registered as it ran, and is never ready', (_, one, steps) => {
+    expect(stepsOf(changed(one))).toEqual(steps);
+    expect(status(changed(one)).conditions).toMatchObject([{ type: 'Accepted', status: 'False' }, { type: 'Ready', status: 'False', reason: 'ChangedTooLate' }, { type: 'Stalled', status: 'True' }]);
+  });
+
+  it('in time is registered only when the former Job is gone', () => expect(stepsOf(changed({}))).toEqual(['delete', 'workload.put']));
+
+  it('and changed back is registered', () => expect(stepsOf(changed({ pods: [ready] }, seen({}).registration.templateHash))).toEqual(['workload.put', 'apply']));
+
+  it('too late can be deleted', () => {
+    const given = changed({ state: 'Completed', deleting: true });
+    expect(stepsOf({ ...given, child: undefined })).toEqual(['workload.remove', 'dropFinalizer']);
+  });
+});
+
+it.each(['Completed', 'Failed'] as const)('a Workload has not %s because a former one of its name has', (state) => {
+  const given = seen({ kind: 'Job', state, child: 'theirs' });
+  expect(status({ ...given, record: { ...given.record!, uid: 'former' } }).conditions.slice(1)).toMatchObject([{ type: 'Ready', status: 'False', reason: 'NameTaken' }]);
+});
 
 describe('plan', () => {
   it.each<[string, object, string[]]>([

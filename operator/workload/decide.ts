@@ -16,6 +16,7 @@ const LOOK_AGAIN_MS = 10_000;
 const JUDGE_AGAIN_MS = 5 * 60_000;
 /** Its pods would wait for ever: only admitted pods are placed, and nothing is asked of pods in such a namespace. */
 export const NOT_ENFORCED = "no EncCluster enforces its namespace: label the namespace as an EncCluster's enforcedNamespaceSelector asks";
+export const CHANGED_TOO_LATE = 'it was changed after its Job had begun, and a Job cannot be changed: delete the Workload and make a new one';
 const ENDED: readonly WorkloadState[] = ['Completed', 'Failed', 'Slashed'];
 
 /** To its end; pods move it to Scheduled and Running on the ledger. */
@@ -45,12 +46,25 @@ function planDeletion(seen: SeenWorkload): Plan | undefined {
   return pods.length > 0 ? quiet(waitsFor(seen), LOOK_AGAIN_MS) : undefined;
 }
 
+function hasHadPods({ child, pods }: SeenWorkload): boolean {
+  const { active, succeeded, failed } = (child as Job | undefined)?.status ?? {};
+  return pods.length > 0 || Boolean(active || succeeded || failed);
+}
+
+/** Admission goes by a status that may be behind its first pod. What runs is what is registered, and so it stays. */
+export function isChangedTooLate(seen: SeenWorkload): boolean {
+  const { object, registration, record, child } = seen;
+  if (object.spec.kind !== 'Job' || record?.uid !== registration.uid || record.generation >= registration.generation) return false;
+  if (child?.metadata.annotations?.[GENERATION_MARK] === String(object.metadata.generation)) return false;
+  const isOther = !isDeepStrictEqual(record, { ...record, ...registration, generation: record.generation });
+  return isOther && (record.state !== 'Pending' || hasHadPods(seen));
+}
+
 /** A Job cannot be changed: one that has had no pod, for a fault that was corrected since, is made anew. */
-function isStillborn({ object, child, pods }: SeenWorkload): boolean {
+function isStillborn(seen: SeenWorkload): boolean {
+  const { object, child } = seen;
   const madeOf = child?.metadata.annotations?.[GENERATION_MARK];
-  if (object.spec.kind !== 'Job' || madeOf === undefined || madeOf === String(object.metadata.generation)) return false;
-  const { active, succeeded, failed } = (child as Job).status ?? {};
-  return pods.length === 0 && !active && !succeeded && !failed;
+  return object.spec.kind === 'Job' && madeOf !== undefined && madeOf !== String(object.metadata.generation) && !hasHadPods(seen);
 }
 
 /** A Job that has ended does not run again because somebody tidies it away. */
@@ -69,6 +83,15 @@ export const isNameTaken = ({ object, child, childIsOurs, childIsApplied }: Seen
 export const onLedgerOf = ({ object, record, registration }: SeenWorkload): SeenWorkload['record'] =>
   isInSync(object, record) && !isDeepStrictEqual(record, { ...record, ...registration }) ? undefined : record;
 
+function planChild(seen: SeenWorkload, registered: Plan): Plan {
+  const { steps, ...again } = transition(seen);
+  if (isChangedTooLate(seen)) return { steps, why: CHANGED_TOO_LATE, ...again };
+  const ofChild = applying(seen);
+  // A Job that stayed could get its first pod, and end for a generation that it is not of.
+  const inOrder = ofChild[0]?.do === 'delete' ? [...ofChild, ...registered.steps] : [...registered.steps, ...ofChild];
+  return { ...registered, steps: [...inOrder, ...steps], ...again };
+}
+
 export function plan(seen: SeenWorkload): Plan {
   const { object, registration, record, refused, child, preview } = seen;
   const { namespace, name, uid } = registration;
@@ -84,7 +107,5 @@ export function plan(seen: SeenWorkload): Plan {
   const refusedNow = refused !== undefined && !isInSync(object, onLedgerOf(seen));
   if (object.metadata.deletionTimestamp !== undefined || refusedNow || record?.state === 'Slashed') return registered;
   if (isNameTaken(seen)) return quiet(othersOwn(object.spec.kind, object.metadata), LOOK_AGAIN_MS);
-  if (preview === null && !child) return { ...registered, why: NOT_ENFORCED };
-  const { steps, againMs } = transition(seen);
-  return { ...registered, steps: [...registered.steps, ...applying(seen), ...steps], ...(againMs === undefined ? {} : { againMs }) };
+  return preview === null && !child ? { ...registered, why: NOT_ENFORCED } : planChild(seen, registered);
 }

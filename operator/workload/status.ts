@@ -8,10 +8,11 @@ import { cureAfterRestore, registrationConditions } from '../reconcile/registrat
 import type { StatusPart, Urgent } from '../reconcile/resourceReconciler.js';
 import { isReady, type Deployment, type Pod } from '../../kube/kubeObject.js';
 import { stays } from '../scheduler/decide.js';
-import { isNameTaken, NOT_ENFORCED, onLedgerOf, waitsFor } from './decide.js';
+import { CHANGED_TOO_LATE, isChangedTooLate, isNameTaken, NOT_ENFORCED, onLedgerOf, waitsFor } from './decide.js';
 import { MAX_DECISIONS, type SeenWorkload } from './gather.js';
 
 const MAX_MESSAGE = 4_096;
+const TOO_LATE = { reason: 'ChangedTooLate', message: CHANGED_TOO_LATE };
 const condition = ({ status }: Pod, type: string) => status?.conditions?.find((one) => one.type === type);
 
 /** What the API server answered to the pods that could not be created; of a Deployment only, Jobs tell it by events. */
@@ -52,12 +53,17 @@ function hindrance(seen: SeenWorkload): string | undefined {
   if (refused) return `${refused.reason}${cureAfterRestore(object, seen.record, refused)}`;
   if (object.metadata.deletionTimestamp !== undefined && seen.pods.length > 0) return waitsFor(seen);
   if (isNameTaken(seen)) return othersOwn(object.spec.kind, object.metadata);
+  if (isChangedTooLate(seen)) return CHANGED_TOO_LATE;
   const against = preview?.decision === 'refuse' ? preview.message : undefined;
   return refusal(seen) ?? cutOff(seen) ?? waiting(seen) ?? against ?? stuckContainer(seen) ?? idleJob(seen);
 }
 
+/** How a former one of its name ended says nothing of this one, unless it was slashed. */
+const recordOf = ({ object, record }: SeenWorkload) => (record?.uid === object.metadata.uid || record?.state === 'Slashed' ? record : undefined);
+
 function message(seen: SeenWorkload): string {
-  const { decisions, preview, record } = seen;
+  const { decisions, preview } = seen;
+  const record = recordOf(seen);
   const why = hindrance(seen);
   if (why) return why;
   if (record?.state === 'Failed' || record?.state === 'Slashed') return record.reason;
@@ -84,7 +90,8 @@ function whyNotReady(seen: SeenWorkload, ready: number): string | undefined {
 }
 
 function readiness(seen: SeenWorkload, ready: number): ConditionInput[] {
-  const { record } = seen;
+  const record = recordOf(seen);
+  if (isChangedTooLate(seen)) return stalled(TOO_LATE);
   if (record?.state === 'Completed') return [{ type: 'Ready', status: 'True', reason: 'Completed', message: 'it has finished' }];
   if (record?.state === 'Failed' || record?.state === 'Slashed') return stalled({ reason: record.state, message: record.reason });
   const reason = whyNotReady(seen, ready);
@@ -96,6 +103,7 @@ export function status(seen: SeenWorkload): StatusPart<Workload> {
   const counted = object.spec.kind === 'Job' ? pods : pods.filter(stays);
   const readyReplicas = counted.filter(isReady).length;
   const [accepted, removed] = registrationConditions({ object, onLedger: onLedgerOf(seen), refused }, '');
+  const taken: ConditionInput = isChangedTooLate(seen) ? { type: 'Accepted', status: 'False', ...TOO_LATE } : accepted!;
   const leaving = () => (pods.length === 0 ? removed! : { ...removed!, reason: 'PodsRemain', message: waitsFor(seen) });
   return {
     state: record?.uid === object.metadata.uid ? record!.state : 'Pending',
@@ -106,7 +114,7 @@ export function status(seen: SeenWorkload): StatusPart<Workload> {
     readyReplicas,
     nodes: [...new Set(decisions.map(({ node }) => node))].toSorted().slice(0, MAX_DECISIONS),
     decisions: decisions.slice(0, MAX_DECISIONS),
-    conditions: [object.metadata.deletionTimestamp === undefined ? accepted! : leaving(), ...readiness(seen, readyReplicas)],
+    conditions: [object.metadata.deletionTimestamp === undefined ? taken : leaving(), ...readiness(seen, readyReplicas)],
   };
 }
 
