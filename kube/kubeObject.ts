@@ -62,6 +62,7 @@ export interface Deployment extends KubeObject {
 }
 export interface ReplicaSet extends KubeObject {
   spec: { replicas: number };
+  status?: { conditions?: Partial<Condition>[] };
 }
 export interface Job extends KubeObject {
   metadata: ObjectMeta & { namespace: string };

@@ -6,6 +6,7 @@ import { isReady, type Pod } from '../../kube/kubeObject.js';
 import { DELETION_COST, leanPod } from '../podCopy.js';
 import { BEFORE_ANNOTATION, decide, MOVED_WITHIN_MS, SINCE_ANNOTATION } from './decide.js';
 import type { Judgement, Remedy } from './judge.js';
+import type { MovedFrom } from './movedFrom.js';
 
 const owner = (kind = 'ReplicaSet', uid = 'rs') => [{ apiVersion: 'apps/v1', kind, name: 'shop', uid, controller: true }];
 function pod(uid: string, changes: { labels?: Record<string, string>; node?: string | null; ready?: boolean; owned?: Pod['metadata']['ownerReferences']; more?: object } = {}): Pod {
@@ -147,6 +148,27 @@ class Move {
     this.put(pod(metadata.uid, { node: 'eu-1' }));
   }
 }
+
+describe('an old pod that has none in its place', () => {
+  const sick = pod('sibling', { ready: false });
+  const late = movedFor(MOVED_WITHIN_MS);
+  const cutOff = { ...moved, metadata: { ...moved.metadata, labels: cutMeanwhile.metadata.labels! } };
+  const ofThree = { ...moved, metadata: { ...moved.metadata, annotations: { ...moved.metadata.annotations, [BEFORE_ANNOTATION]: 'old,sibling,third' } } };
+
+  it.each<[string, Pod, Pod[], MovedFrom, string]>([
+    ['goes where its ReplicaSet has shrunk to the others, be one of them not ready: they would all be cut off', ofThree, [sick, pod('third')], { wanted: 2 }, 'removeMoved'],
+    ['stays where one is on its way', ofThree, [pod('third'), pod('new', { ready: false })], { wanted: 2 }, 'nothing'],
+    ['stays as the last that serves', moved, [sick], { wanted: 1 }, 'nothing'],
+    ['but not for ever', late, [sick], { wanted: 1 }, 'removeMoved'],
+    ['stays while a rollout has nothing else that serves', moved, [], { wanted: 0, isMissed: true }, 'nothing'],
+    ['but not for ever either', late, [], { wanted: 0, isMissed: true }, 'removeMoved'],
+    ['nor when it is cut off', cutOff, [], { wanted: 0, isMissed: true }, 'removeMoved'],
+    ['stays while it serves in a full quota', moved, [], { wanted: 1, isOverQuota: true }, 'nothing'],
+    ['frees that quota when it is cut off', cutOff, [], { wanted: 1, isOverQuota: true }, 'stop'],
+  ])('%s', (_, old, others, from, expected) => {
+    expect(decide({ pod: old, judgement: judged('migrate'), region: 'US', neighbours: [old, ...others], now: NOW, ...from }).do).toBe(expected);
+  });
+});
 
 describe('a ReplicaSet that has to leave', () => {
   it.each([

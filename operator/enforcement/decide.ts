@@ -6,6 +6,7 @@ import type { PodSpecLike } from '../../policy/pod/podLike.js';
 import { annotationBytesOf, bytesOfAnnotations, DELETION_COST, reachesNode } from '../podCopy.js';
 import { isOver, stays } from '../scheduler/decide.js';
 import type { Judgement } from './judge.js';
+import type { MovedFrom } from './movedFrom.js';
 import { CUT_POLICY } from './networkPolicies.js';
 
 /** On the old pod of a move: the uids of its controller's pods before the move, by which the one that takes its place is told. */
@@ -36,7 +37,7 @@ export type Step =
   | { do: 'stop'; why?: string }
   | { do: 'mark'; region: string };
 
-export interface Seen {
+export interface Seen extends MovedFrom {
   pod: Pod;
   judgement: Judgement;
   region: string | undefined;
@@ -50,8 +51,6 @@ export interface Seen {
   isKeptOpen?: boolean;
   /** The NetworkPolicies of its namespace cannot be read. */
   isBlind?: boolean;
-  /** Of a pod that is being moved: how many its ReplicaSet wants, which may have been scaled or rolled out since. */
-  wanted?: number | undefined;
 }
 
 const nothing = (why: string): Step => ({ do: 'nothing', why });
@@ -72,7 +71,8 @@ function inPlaceOf(moved: Pod, own: readonly Pod[]): Pod | undefined {
 }
 
 /** Cut off, it serves nobody. Its anti-affinity may close the only zone that is left for the pod in its place, and a queue may hold that back for the quota that it uses. */
-function whyInTheWay(moved: Pod, own: readonly Pod[]): string | undefined {
+function whyInTheWay({ pod: moved, isOverQuota }: Seen, own: readonly Pod[]): string | undefined {
+  if (isCut(moved) && isOverQuota) return 'cannot be made, for a quota is used up';
   const waiting = isCut(moved) ? own.filter((one) => stays(one) && one.spec.nodeName === undefined) : [];
   if (waiting.length > 0 && (moved.spec as PodSpecLike).affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.length) return 'must be away from it';
   return waiting.some(({ metadata, spec }) => spec.schedulingGates?.length && !beforeOf(moved).includes(metadata.uid)) ? 'has scheduling gates, which may wait for what it uses' : undefined;
@@ -84,24 +84,35 @@ function podsOf(controller: string, neighbours: readonly Pod[]): { own: Pod[]; u
   return { own: neighbours.filter((one) => controllerOf(one)?.uid === controller), underWay: underWay.sort((a, b) => sinceOf(a) - sinceOf(b) || byText(a.metadata.uid, b.metadata.uid)) };
 }
 
+/** Whether its ReplicaSet does without it; `later`: how many of its pods began to be moved after this one. */
+function isSpare({ pod, now, wanted = Infinity, isMissed }: Seen, own: readonly Pod[], later: number): boolean {
+  const isOfUse = isServing(pod) && !isCut(pod) && !isLate(pod, now);
+  if (isMissed && isOfUse) return false;
+  const serving = own.filter(isServing).length;
+  if (serving + later >= wanted) return true;
+  // It has shrunk to the pods that it had, so none is to come.
+  const before = new Set(beforeOf(pod));
+  const had = own.filter((one) => stays(one) && before.has(one.metadata.uid)).length;
+  return had >= wanted && (serving > 0 || !isOfUse);
+}
+
 /** The old pod goes only when a new one serves, one for one; but it does not break the law for as long as nobody lets that one be ready. */
 function moving(controller: string, seen: Seen): Step {
-  const { pod, neighbours, judgement, now, wanted = Infinity } = seen;
+  const { pod, neighbours, judgement, now } = seen;
   // Allowed again: it serves until the other does, whose place it may hold.
   if (!isViolating(judgement) && isCut(pod)) return restore(pod);
   const { own, underWay } = podsOf(controller, neighbours);
-  const serving = own.filter(isServing);
   const replacedBy = inPlaceOf(pod, own);
   const later = underWay.length - 1 - underWay.findIndex(({ metadata }) => metadata.uid === pod.metadata.uid);
   // Where one of the others has stopped serving, those that serve are never enough.
   const isReplaced = replacedBy !== undefined && (isLate(pod, now) || pod.metadata.annotations?.[BESIDE_ANNOTATION] === undefined);
-  if (isReplaced || serving.length + later >= wanted) return { do: 'removeMoved', ...(replacedBy ? { replacedBy } : {}) };
+  if (isReplaced || isSpare(seen, own, later)) return { do: 'removeMoved', ...(replacedBy ? { replacedBy } : {}) };
   return unreplaced(seen, own);
 }
 
 function unreplaced(seen: Seen, own: readonly Pod[]): Step {
   const { pod, judgement, now } = seen;
-  const why = judgement.remedy === 'migrate' ? whyInTheWay(pod, own) : undefined;
+  const why = judgement.remedy === 'migrate' ? whyInTheWay(seen, own) : undefined;
   if (why) return { do: 'stop', why: `it is cut off, and the pod in its place ${why}` };
   if (judgement.remedy === 'cut' || (isViolating(judgement) && isLate(pod, now))) return cut(seen);
   const lasts = now - sinceOf(pod);

@@ -72,6 +72,15 @@ it.each([['is removed', { [LABELS.enforced]: 'true' }, 1], ['stays where only th
   expect(api.delete).toHaveBeenCalledTimes(removals);
 });
 
+it('a Job is told that its pod was disrupted before that is removed, for its podFailurePolicy', async () => {
+  const done: unknown[] = [];
+  const api = { patch: async (_path: string, _type: string, { status }: Pod) => done.push(status?.conditions), delete: async (_path: string, options: object) => done.push(options) };
+  const { pod, pass } = stand('another', taken, { api });
+  pod.metadata.ownerReferences = [{ apiVersion: 'batch/v1', kind: 'Job', name: 'batch', uid: 'j', controller: true }];
+  await pass();
+  expect(done).toMatchObject([[{ type: 'DisruptionTarget', status: 'True' }], { gracePeriodSeconds: 30 }]);
+});
+
 it('a pod of which only an outline is known is removed, for it cannot be judged', async () => {
   const { pod, running, record, pass } = stand('app:1', taken);
   running.put(outlineOf(pod));

@@ -14,16 +14,18 @@ import type { EventRecorder } from '../runtime/eventRecorder.js';
 import { describeError } from '../../kube/describeError.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
 import { ifThere, isKubeError, isOfObject, isTooLarge, withoutValues, type KubeError } from '../../kube/kubeError.js';
-import { RESOURCES, type Pod, type ReplicaSet } from '../../kube/kubeObject.js';
+import { RESOURCES, type Pod } from '../../kube/kubeObject.js';
 import { whyLeftOut } from '../../kube/largeObjects.js';
 import { isOutline } from '../podCopy.js';
 import type { OperatorMetrics } from '../runtime/metrics.js';
-import { removePod } from '../scheduler/deletePod.js';
+import { stays } from '../scheduler/decide.js';
+import { deletePod, removePod } from '../scheduler/deletePod.js';
 import type { AdmissionBook } from './admissionBook.js';
 import type { ClusterDns } from './clusterDns.js';
 import { changedSince } from './changedSince.js';
 import { decide, MOVED_WITHIN_MS, STOP_WITHIN_S, TEMPLATE_HASHES, type Seen, type Step } from './decide.js';
 import { asksForNode, judge, type Judgement, type RunningPod } from './judge.js';
+import { movedFrom, type MovedFrom } from './movedFrom.js';
 import { namespaceNow } from './namespaceNow.js';
 import type { NetworkPolicy } from './networkPolicies.js';
 import type { NodeRegions } from './nodeRegions.js';
@@ -63,6 +65,7 @@ const LOOK_TWICE_MS = 5_000;
 /** By then the copy of the cluster tells of a move that has begun although its patch failed. */
 const TOLD_WITHIN_MS = 10_000;
 const LOOK_SOON_MS = 1_000;
+const STOPPED = { reason: 'StoppedByPolicy', message: 'it may not go on running: its events say why' };
 
 type Action = Exclude<Step, { do: 'nothing' | 'mark' }>;
 interface Done {
@@ -134,14 +137,14 @@ export class EnforcementReconciler implements Reconciler {
   async #decide(pod: Pod, judgement: Judgement, region?: string): Promise<Step> {
     const { namespace } = pod.metadata;
     const { running, networkPoliciesOf, isKeptOpen, now, dns } = this.sources;
-    const wanted = await this.#wantedInPlaceOf(pod);
+    const from = await this.#movedFrom(pod);
     // Looked up only for a pod that is moved or cut off: for each of a namespace's pods, a scan would take their number squared.
     const seen: Seen = {
       pod,
       judgement,
       region,
       now: now(),
-      wanted,
+      ...from,
       get neighbours() {
         return running.inNamespace(namespace);
       },
@@ -167,18 +170,12 @@ export class EnforcementReconciler implements Reconciler {
     return step;
   }
 
-  /** How many pods the ReplicaSet wants that this one is being moved from; undefined of any other pod, and where that cannot be told: the pod's owner writes both the name and what it names, and must not keep a pass from its end. */
-  async #wantedInPlaceOf({ metadata: { uid: own, namespace, labels, ownerReferences } }: Pod): Promise<number | undefined> {
-    const owner = ownerReferences?.find(({ uid }) => uid === labels?.[RUNTIME_LABELS.moving]);
-    if (!owner) return undefined;
-    try {
-      const { metadata, spec } = await this.sources.api.get<ReplicaSet>(RESOURCES.ReplicaSet.path(owner.name, namespace));
-      return metadata.uid === owner.uid ? spec.replicas : 0;
-    } catch (error) {
-      if (isKubeError(error, 'NotFound')) return 0;
-      void this.showFailure(own, describeError(error));
-      return undefined;
-    }
+  /** Nothing where that cannot be told: the pod's owner writes both the name and what it names, and must not keep a pass from its end. */
+  #movedFrom(pod: Pod): Promise<MovedFrom> {
+    return movedFrom(this.sources.api, pod).catch((error: unknown) => {
+      void this.showFailure(pod.metadata.uid, describeError(error));
+      return {};
+    });
   }
 
   /** What it was admitted with, in the namespace as it is now, when a certified decision put it where it is. */
@@ -253,10 +250,10 @@ export class EnforcementReconciler implements Reconciler {
     const { name, namespace, uid, deletionTimestamp } = pod.metadata;
     const on = { kind: 'Pod', namespace, name, uid } as const;
     const labelling = (labels: object, more: object = {}) => ({ trace: { ...on, has: { metadata: { labels } } }, do: (signal?: AbortSignal) => this.#patch(pod, { labels, ...more }, signal) });
-    const removing = (why: string | undefined, options?: object) => ({
+    const removing = (why: string | undefined, remove = () => removePod(this.sources.api, pod)) => ({
       action: `removed pod ${name} from ${pod.spec.nodeName}${why === undefined ? '' : `, for ${why}`}`,
       trace: { ...on, wasDue: deletionTimestamp, has: 'gone' } as const,
-      do: () => removePod(this.sources.api, pod, options),
+      do: remove,
     });
     switch (step.do) {
       case 'detach': {
@@ -276,8 +273,15 @@ export class EnforcementReconciler implements Reconciler {
       case 'restore':
         return { action: `let pod ${name} have connections again`, ...labelling({ [RUNTIME_LABELS.cut]: null }, { annotations: step.annotations }) };
       case 'stop':
-        return removing(step.why, { gracePeriodSeconds: graceOf(pod) });
+        return removing(step.why, () => this.#stop(pod));
     }
+  }
+
+  /** A Job may be told not to count that among its tries. */
+  #stop(pod: Pod): Promise<boolean> {
+    const options = { gracePeriodSeconds: graceOf(pod) };
+    const isOfJob = pod.metadata.ownerReferences?.some(({ kind }) => kind === 'Job');
+    return isOfJob && stays(pod) ? deletePod(this.sources.api, pod, STOPPED, options) : removePod(this.sources.api, pod, options);
   }
 
   async #patch({ metadata: { name, namespace, uid } }: Pod, metadata: object, signal?: AbortSignal): Promise<boolean> {

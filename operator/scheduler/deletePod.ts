@@ -25,9 +25,9 @@ export async function removePod(api: Api, { metadata: { name, namespace, uid } }
   }
 }
 
-/** That it did not fail by itself is said first, for the podFailurePolicy of its Job. Rejects with KubeError. */
-export async function deletePod(api: Api, pod: Pod, because: { reason: string; message: string }): Promise<void> {
+/** That it did not fail by itself is said first, for the podFailurePolicy of its Job. Otherwise as removePod(). */
+export async function deletePod(api: Api, pod: Pod, because: { reason: string; message: string }, options: object = {}): Promise<boolean> {
   // The webhooks are asked about a pod's status, and may have been on the node that is lost; its owner may write it without pause. It goes all the same.
   await settlesWithin(setPodCondition(api, pod, { type: 'DisruptionTarget', status: 'True', ...because }), SAID_WITHIN_MS);
-  await removePod(api, pod);
+  return removePod(api, pod, options);
 }

@@ -55,7 +55,7 @@ function hindrance(seen: SeenWorkload): string | undefined {
   if (isNameTaken(seen)) return othersOwn(object.spec.kind, object.metadata);
   if (isChangedTooLate(seen)) return CHANGED_TOO_LATE;
   const against = preview?.decision === 'refuse' ? preview.message : undefined;
-  return refusal(seen) ?? cutOff(seen) ?? waiting(seen) ?? against ?? stuckContainer(seen) ?? idleJob(seen);
+  return ([cutOff(seen), refusal(seen)].filter(Boolean).join('; ') || undefined) ?? waiting(seen) ?? against ?? stuckContainer(seen) ?? idleJob(seen);
 }
 
 /** How a former one of its name ended says nothing of this one, unless it was slashed. */

@@ -1,0 +1,39 @@
+// What the ReplicaSet that a pod is being moved from says now: it may have been scaled, rolled out or deleted since.
+import { RUNTIME_LABELS } from '../../api/labels.js';
+import type { KubeApi } from '../../kube/kubeApi.js';
+import { ifThere } from '../../kube/kubeError.js';
+import { RESOURCES, type Deployment, type Pod, type ReplicaSet } from '../../kube/kubeObject.js';
+
+export interface MovedFrom {
+  /** How many pods it wants. */
+  wanted?: number | undefined;
+  /** It wants none, and those that are to serve instead are not there yet, or not known. */
+  isMissed?: boolean;
+  /** A ResourceQuota keeps it from making pods. */
+  isOverQuota?: boolean;
+}
+
+type Api = Pick<KubeApi, 'get'>;
+
+/** A rollout scales an older ReplicaSet down as soon as none of its pods is ready, and does not count the one that is being moved. */
+async function isUnavailable(api: Api, { metadata: { namespace, ownerReferences } }: ReplicaSet): Promise<boolean> {
+  const owner = ownerReferences?.find(({ controller, kind }) => controller && kind === 'Deployment');
+  const deployment = owner && (await ifThere(api.get<Deployment>(RESOURCES.Deployment.path(owner.name, namespace))));
+  if (!deployment || deployment.metadata.uid !== owner.uid || deployment.metadata.deletionTimestamp !== undefined) return false;
+  const { replicas, strategy } = deployment.spec as { replicas?: number; strategy?: { type?: string } };
+  return replicas !== 0 && strategy?.type !== 'Recreate' && (deployment.status?.conditions ?? []).some(({ type, status }) => type === 'Available' && status === 'False');
+}
+
+/** Nothing of a pod that is not being moved. Rejects with KubeError. */
+export async function movedFrom(api: Api, { metadata: { namespace, labels, ownerReferences } }: Pod): Promise<MovedFrom> {
+  const from = labels?.[RUNTIME_LABELS.moving];
+  if (from === undefined) return {};
+  const owner = ownerReferences?.find(({ uid }) => uid === from);
+  // It was deleted without its pods, which another may have adopted.
+  if (!owner) return { wanted: 0, isMissed: true };
+  const set = await ifThere(api.get<ReplicaSet>(RESOURCES.ReplicaSet.path(owner.name, namespace)));
+  if (set?.metadata.uid !== from) return { wanted: 0 };
+  if (set.spec.replicas === 0) return { wanted: 0, isMissed: await isUnavailable(api, set) };
+  const isOverQuota = (set.status?.conditions ?? []).some(({ type, status, message }) => type === 'ReplicaFailure' && status === 'True' && message?.includes('exceeded quota'));
+  return { wanted: set.spec.replicas, isOverQuota };
+}
