@@ -283,9 +283,11 @@ describe('while the watch of pods lags', () => {
   it.each([
     ['waits for a move that has begun: both would go when one new pod is ready', () => Promise.resolve(), ['a']],
     ['does not wait long for one that failed', () => Promise.reject(new KubeError('Unreachable', 0, 'no answer')), ['a', 'b']],
+    ['nor for one that is stalled', () => new Promise(() => undefined), ['a', 'b']],
   ])('the next pod of a ReplicaSet %s', async (_, first, moved) => {
     const { reconciler, patched } = forbidden((name) => (name === 'a' ? first() : Promise.resolve()));
-    await reconciler.reconcile('a').catch(() => undefined);
+    void reconciler.reconcile('a').catch(() => undefined);
+    await new Promise(setImmediate);
     await aMinuteLater();
     await reconciler.reconcile('b');
     expect(patched()).toEqual(moved);

@@ -62,8 +62,8 @@ export interface EnforcementSources {
 
 /** A certificate may be a block behind the pod that is seen bound. */
 const LOOK_TWICE_MS = 5_000;
-/** By then the copy of the cluster tells of a move that has begun although its patch failed. */
-const TOLD_WITHIN_MS = 10_000;
+/** A patch that has not succeeded holds up other pods no longer: their owner can stall it. */
+const TURN_MS = 10_000;
 const LOOK_SOON_MS = 1_000;
 const STOPPED = { reason: 'StoppedByPolicy', message: 'it may not go on running: its events say why' };
 
@@ -85,7 +85,7 @@ export class EnforcementReconciler implements Reconciler {
   readonly name = 'RuntimeEnforcement';
   readonly #suspects = new Map<string, number>();
   /** By ReplicaSet, the pod whose move began last: all of them are judged at once when a policy changes, and would go when the first new one is ready. */
-  readonly #turns = boundedCache<string>(10_000, { ttl: MOVED_WITHIN_MS });
+  readonly #turns = boundedCache<string>(10_000, { ttl: TURN_MS });
   /** By uid, the last step that was taken, and on which copy: while the watch lags, each pass would take it again, with another receipt. */
   readonly #taken = boundedCache<string>(10_000, { ttl: MOVED_WITHIN_MS });
   readonly #overtakings: Overtakings;
@@ -235,9 +235,10 @@ export class EnforcementReconciler implements Reconciler {
   async #asFarAsNeeded(pod: Pod, judgement: Judgement, step: Action): Promise<Done | undefined> {
     const deed = { ...aboutPod(pod, judgement), ...this.#deedOf(pod, step), seen: pod };
     const { faults, receipt } = await this.sources.journal.carryOut([deed]);
+    // Until the watch tells of it, however long that lags.
+    if (step.do === 'detach' && receipt) this.#turns.set(turnOf(pod, step), pod.metadata.uid, { ttl: MOVED_WITHIN_MS });
     if (faults.size === 0) return receipt && { step, what: deed.action, receipt };
     const error = faults.get(deed);
-    if (step.do === 'detach') this.#turns.set(turnOf(pod, step), pod.metadata.uid, { ttl: TOLD_WITHIN_MS });
     if (isCut(pod) || !isHindrance(error)) throw error;
     if (step.do === 'cut') return this.#asFarAsNeeded(pod, judgement, { do: 'stop', why: `it cannot be cut off: ${error.code === 'Invalid' ? withoutValues(error.message) : error.message}` });
     if (step.do !== 'detach' || (step.instead.do !== 'cut' && step.instead.do !== 'stop')) throw error;

@@ -331,6 +331,17 @@ describe('a pass that tells of its deed among other things', () => {
     expect(state.data).toEqual({});
   });
 
+  it('leaves a removal whose answer was lost its receipt, though the next try finds nothing to remove', async () => {
+    const { outside, leader, told } = world();
+    const { journal, cutting } = leader();
+    const removal = { ...cutting('a'), action: 'deleted a', trace: { ...cutting('a').trace, has: 'gone' as const } };
+    outside.look = () => ({ items: [] });
+    await expect(journal.during((page) => page.write(removal).then(() => Promise.reject(away)))).rejects.toBe(away);
+    await journal.during((page) => page.write(removal).then(() => page.tell({ ...report, actions: [] })));
+    await minutes(1);
+    expect(told()).toEqual(['deleted a']);
+  });
+
   it('does not go on to its deed before that is written down, unless that takes long', async () => {
     const { outside, leader } = world();
     vi.spyOn(outside, 'write').mockImplementation(never);

@@ -110,7 +110,8 @@ export class Journal {
       },
       tell: (report) => {
         if (!untold) return this.sources.chain.send('reconcile.report', report);
-        untold.end(true);
+        // What was gone already may have gone by an earlier try.
+        untold.end(untold.deed.trace.has !== 'gone' || report.actions.includes(untold.deed.action));
         untold = undefined;
         return this.#tell(id, report);
       },

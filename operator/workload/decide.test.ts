@@ -87,6 +87,12 @@ describe('a Job’s Workload that was changed', () => {
 
   it('and changed back is registered', () => expect(stepsOf(changed({ pods: [ready] }, seen({}).registration.templateHash))).toEqual(['workload.put', 'apply']));
 
+  it('is registered where an offset gets it past what a backup does not have', () => {
+    const given = changed({ state: 'Completed' });
+    given.object.metadata.annotations = { [GENERATION_OFFSET]: '1' };
+    expect(stepsOf({ ...given, registration: registrationOf({ ...given.object, spec: { ...given.object.spec, replicas: 7 } }) })).toEqual(['workload.put']);
+  });
+
   it('too late can be deleted', () => {
     const given = changed({ state: 'Completed', deleting: true });
     expect(stepsOf({ ...given, child: undefined })).toEqual(['workload.remove', 'dropFinalizer']);

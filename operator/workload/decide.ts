@@ -54,7 +54,10 @@ function hasHadPods({ child, pods }: SeenWorkload): boolean {
 /** Admission goes by a status that may be behind its first pod. What runs is what is registered, and so it stays. */
 export function isChangedTooLate(seen: SeenWorkload): boolean {
   const { object, registration, record, child } = seen;
-  if (object.spec.kind !== 'Job' || record?.uid !== registration.uid || record.generation >= registration.generation) return false;
+  if (object.spec.kind !== 'Job' || record?.uid !== registration.uid) return false;
+  // One up to its offset, as after a restore, is no earlier generation of this object.
+  const registered = record.generation - (registration.generation - object.metadata.generation!);
+  if (registered < 1 || record.generation >= registration.generation) return false;
   if (child?.metadata.annotations?.[GENERATION_MARK] === String(object.metadata.generation)) return false;
   const isOther = !isDeepStrictEqual(record, { ...record, ...registration, generation: record.generation });
   return isOther && (record.state !== 'Pending' || hasHadPods(seen));
