@@ -152,7 +152,8 @@ class Move {
 describe('an old pod that has none in its place', () => {
   const sick = pod('sibling', { ready: false });
   const late = movedFor(MOVED_WITHIN_MS);
-  const cutOff = { ...moved, metadata: { ...moved.metadata, labels: cutMeanwhile.metadata.labels! } };
+  const cutFor = (ms: number) => ({ ...moved, metadata: { ...movedFor(MOVED_WITHIN_MS + ms).metadata, labels: cutMeanwhile.metadata.labels! } });
+  const cutOff = cutFor(-MOVED_WITHIN_MS);
   const ofThree = { ...moved, metadata: { ...moved.metadata, annotations: { ...moved.metadata.annotations, [BEFORE_ANNOTATION]: 'old,sibling,third' } } };
 
   it.each<[string, Pod, Pod[], MovedFrom, string]>([
@@ -165,8 +166,16 @@ describe('an old pod that has none in its place', () => {
     ['nor when it is cut off', cutOff, [], { wanted: 0, isMissed: true }, 'removeMoved'],
     ['stays while it serves in a full quota', moved, [], { wanted: 1, isOverQuota: true }, 'nothing'],
     ['frees that quota when it is cut off', cutOff, [], { wanted: 1, isOverQuota: true }, 'stop'],
+    ['but shows the others of its ReplicaSet first that they are late', cutFor(44_000), [], { wanted: 1, isOverQuota: true }, 'nothing'],
+    ['and goes then', cutFor(45_000), [], { wanted: 1, isOverQuota: true }, 'stop'],
+    ['stays as an orphan, be it not ready', { ...moved, status: sick.status! }, [], { isOrphan: true }, 'nothing'],
+    ['until it is cut off', cutFor(45_000), [], { isOrphan: true }, 'stop'],
   ])('%s', (_, old, others, from, expected) => {
     expect(decide({ pod: old, judgement: judged('migrate'), region: 'US', neighbours: [old, ...others], now: NOW, ...from }).do).toBe(expected);
+  });
+
+  it.each<MovedFrom>([{ wanted: 1 }, { wanted: 0, isMissed: true }, { isOrphan: true }])('stays as the last that serves, however late, if it is allowed again: %j', (from) => {
+    expect(decide({ pod: late, judgement: judged('none'), region: 'US', neighbours: [late, sick], now: NOW, ...from })).toMatchObject({ do: 'nothing', againMs: 30_000 });
   });
 });
 

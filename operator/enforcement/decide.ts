@@ -21,6 +21,8 @@ const MOVED_AT_ONCE = { share: 0.25, most: 16 };
 export const MOVED_WITHIN_MS = 5 * 60_000;
 /** So often one that waits looks whether its turn has come, or its ReplicaSet wants fewer, of which no pod need tell. */
 const NEXT_TURN_MS = 30_000;
+/** So long one that is late stays at least: by it the others of its ReplicaSet know that they are to be cut off too, and not given as long again. */
+const STUCK_FOR_MS = 1.5 * NEXT_TURN_MS;
 /** What has to go has no longer than this, whatever it asks for itself: Kubernetes' own default. */
 export const STOP_WITHIN_S = 30;
 /** By it a ReplicaSet knows its pods, that of a Deployment or of an Argo Rollout: without it the pod runs on and another is made in its place. */
@@ -71,8 +73,9 @@ function inPlaceOf(moved: Pod, own: readonly Pod[]): Pod | undefined {
 }
 
 /** Cut off, it serves nobody. Its anti-affinity may close the only zone that is left for the pod in its place, and a queue may hold that back for the quota that it uses. */
-function whyInTheWay({ pod: moved, isOverQuota }: Seen, own: readonly Pod[]): string | undefined {
+function whyInTheWay({ pod: moved, isOverQuota, isOrphan }: Seen, own: readonly Pod[]): string | undefined {
   if (isCut(moved) && isOverQuota) return 'cannot be made, for a quota is used up';
+  if (isCut(moved) && isOrphan) return 'is not known, for it has no ReplicaSet any more';
   const waiting = isCut(moved) ? own.filter((one) => stays(one) && one.spec.nodeName === undefined) : [];
   if (waiting.length > 0 && (moved.spec as PodSpecLike).affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.length) return 'must be away from it';
   return waiting.some(({ metadata, spec }) => spec.schedulingGates?.length && !beforeOf(moved).includes(metadata.uid)) ? 'has scheduling gates, which may wait for what it uses' : undefined;
@@ -85,8 +88,8 @@ function podsOf(controller: string, neighbours: readonly Pod[]): { own: Pod[]; u
 }
 
 /** Whether its ReplicaSet does without it; `later`: how many of its pods began to be moved after this one. */
-function isSpare({ pod, now, wanted = Infinity, isMissed }: Seen, own: readonly Pod[], later: number): boolean {
-  const isOfUse = isServing(pod) && !isCut(pod) && !isLate(pod, now);
+function isSpare({ pod, judgement, now, wanted = Infinity, isMissed }: Seen, own: readonly Pod[], later: number): boolean {
+  const isOfUse = isServing(pod) && !isCut(pod) && !(isViolating(judgement) && isLate(pod, now));
   if (isMissed && isOfUse) return false;
   const serving = own.filter(isServing).length;
   if (serving + later >= wanted) return true;
@@ -113,10 +116,17 @@ function moving(controller: string, seen: Seen): Step {
 function unreplaced(seen: Seen, own: readonly Pod[]): Step {
   const { pod, judgement, now } = seen;
   const why = judgement.remedy === 'migrate' ? whyInTheWay(seen, own) : undefined;
-  if (why) return { do: 'stop', why: `it is cut off, and the pod in its place ${why}` };
+  if (why) return outOfTheWay(seen, why);
   if (judgement.remedy === 'cut' || (isViolating(judgement) && isLate(pod, now))) return cut(seen);
-  const lasts = now - sinceOf(pod);
-  return { do: 'nothing', why: 'waiting until the pod in its place is placed and ready', ...(lasts < MOVED_WITHIN_MS ? { againMs: Math.min(NEXT_TURN_MS, MOVED_WITHIN_MS - lasts) } : {}) };
+  const left = MOVED_WITHIN_MS - (now - sinceOf(pod));
+  return { do: 'nothing', why: 'waiting until the pod in its place is placed and ready', againMs: left > 0 ? Math.min(NEXT_TURN_MS, left) : NEXT_TURN_MS };
+}
+
+function outOfTheWay(seen: Seen, why: string): Step {
+  const lateFor = seen.now - sinceOf(seen.pod) - MOVED_WITHIN_MS;
+  const step = cut(seen);
+  const isAwaited = step.do === 'nothing' && lateFor >= 0 && lateFor < STUCK_FOR_MS;
+  return isAwaited ? { ...step, againMs: STUCK_FOR_MS - lateFor } : { do: 'stop', why: `it is cut off, and the pod in its place ${why}` };
 }
 
 /** Kubernetes takes no more bytes of annotations: whoever fills them would keep his pod from being moved. */

@@ -78,6 +78,9 @@ it('a Job is told that its pod was disrupted before that is removed, for its pod
   const { pod, pass } = stand('another', taken, { api });
   pod.metadata.ownerReferences = [{ apiVersion: 'batch/v1', kind: 'Job', name: 'batch', uid: 'j', controller: true }];
   await pass();
+  // Once, though the watch tells of that before it tells of the removal.
+  pod.metadata.resourceVersion = '2';
+  await pass();
   expect(done).toMatchObject([[{ type: 'DisruptionTarget', status: 'True' }], { gracePeriodSeconds: 30 }]);
 });
 

@@ -312,7 +312,8 @@ export class EnforcementReconciler implements Reconciler {
 /** Any pod can name any owner. One that is cut off, and whose move fails again and again, takes no turn from those that are not. */
 const turnOf = (pod: Pod, { controller }: { controller: string }): string => JSON.stringify([pod.metadata.namespace, isCut(pod), controller]);
 
-const stepOn = ({ metadata }: Pod, step: Step): string => `${step.do} ${metadata.resourceVersion}`;
+/** A removal may write the pod's status first. */
+const stepOn = ({ metadata }: Pod, step: Step): string => `${step.do} ${step.do === 'stop' ? metadata.deletionTimestamp : metadata.resourceVersion}`;
 
 /** Of this pod or its namespace: to ask again would not help. */
 const isHindrance = (error: unknown): error is KubeError => isKubeError(error, 'Overtaken') || isTooLarge(error) || (isKubeError(error, 'Forbidden', 'Invalid') && isOfObject(error));

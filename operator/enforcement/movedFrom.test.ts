@@ -36,5 +36,5 @@ it.each([
 
 it('nobody is known to come in place of an orphan, and nothing is asked of a pod that is not moved', async () => {
   const without = (fields: object) => movedFrom({} as KubeApi, { ...moved, metadata: { ...moved.metadata, ...fields } });
-  expect([await without({ ownerReferences: [] }), await without({ labels: {} })]).toEqual([{ wanted: 0, isMissed: true }, {}]);
+  expect([await without({ ownerReferences: [] }), await without({ labels: {} })]).toEqual([{ isOrphan: true }, {}]);
 });

@@ -7,8 +7,10 @@ import { RESOURCES, type Deployment, type Pod, type ReplicaSet } from '../../kub
 export interface MovedFrom {
   /** How many pods it wants. */
   wanted?: number | undefined;
-  /** It wants none, and those that are to serve instead are not there yet, or not known. */
+  /** It wants none, and those that are to serve instead are not there yet. */
   isMissed?: boolean;
+  /** It was deleted without its pods, which another may have adopted. */
+  isOrphan?: boolean;
   /** A ResourceQuota keeps it from making pods. */
   isOverQuota?: boolean;
 }
@@ -29,8 +31,7 @@ export async function movedFrom(api: Api, { metadata: { namespace, labels, owner
   const from = labels?.[RUNTIME_LABELS.moving];
   if (from === undefined) return {};
   const owner = ownerReferences?.find(({ uid }) => uid === from);
-  // It was deleted without its pods, which another may have adopted.
-  if (!owner) return { wanted: 0, isMissed: true };
+  if (!owner) return { isOrphan: true };
   const set = await ifThere(api.get<ReplicaSet>(RESOURCES.ReplicaSet.path(owner.name, namespace)));
   if (set?.metadata.uid !== from) return { wanted: 0 };
   if (set.spec.replicas === 0) return { wanted: 0, isMissed: await isUnavailable(api, set) };

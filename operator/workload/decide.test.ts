@@ -87,10 +87,10 @@ describe('a Job’s Workload that was changed', () => {
 
   it('and changed back is registered', () => expect(stepsOf(changed({ pods: [ready] }, seen({}).registration.templateHash))).toEqual(['workload.put', 'apply']));
 
-  it('is registered where an offset gets it past what a backup does not have', () => {
+  it.each([['is registered where an offset gets it past what a backup does not have', false, ['workload.put']], ['is not where its Job is there, whatever its offset', true, []]])('%s', (_, hasJob, steps) => {
     const given = changed({ state: 'Completed' });
     given.object.metadata.annotations = { [GENERATION_OFFSET]: '1' };
-    expect(stepsOf({ ...given, registration: registrationOf({ ...given.object, spec: { ...given.object.spec, replicas: 7 } }) })).toEqual(['workload.put']);
+    expect(stepsOf({ ...given, child: hasJob ? given.child : undefined, registration: registrationOf({ ...given.object, spec: { ...given.object.spec, replicas: 7 } }) })).toEqual(steps);
   });
 
   it('too late can be deleted', () => {

@@ -55,10 +55,10 @@ function hasHadPods({ child, pods }: SeenWorkload): boolean {
 export function isChangedTooLate(seen: SeenWorkload): boolean {
   const { object, registration, record, child } = seen;
   if (object.spec.kind !== 'Job' || record?.uid !== registration.uid) return false;
-  // One up to its offset, as after a restore, is no earlier generation of this object.
-  const registered = record.generation - (registration.generation - object.metadata.generation!);
-  if (registered < 1 || record.generation >= registration.generation) return false;
-  if (child?.metadata.annotations?.[GENERATION_MARK] === String(object.metadata.generation)) return false;
+  const { generation = 0 } = object.metadata;
+  // Without a Job the record tells, unless an offset is to get past it, as after a restore.
+  const isEarlier = child ? child.metadata.annotations?.[GENERATION_MARK] !== String(generation) : record.generation > registration.generation - generation;
+  if (!isEarlier || record.generation >= registration.generation) return false;
   const isOther = !isDeepStrictEqual(record, { ...record, ...registration, generation: record.generation });
   return isOther && (record.state !== 'Pending' || hasHadPods(seen));
 }
