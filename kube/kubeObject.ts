@@ -70,6 +70,10 @@ export interface Job extends KubeObject {
   status?: { ready?: number; active?: number; succeeded?: number; failed?: number; conditions?: Partial<Condition>[] };
 }
 
+/** The condition of that type, if its status is True. */
+export const trueCondition = ({ status }: Pick<ReplicaSet, 'status'>, type: string): Partial<Condition> | undefined =>
+  status?.conditions?.find((condition) => condition.type === type && condition.status === 'True');
+
 export interface ResourceType {
   apiVersion: string;
   kind: string;

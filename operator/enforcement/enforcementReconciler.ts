@@ -235,7 +235,7 @@ export class EnforcementReconciler implements Reconciler {
   async #asFarAsNeeded(pod: Pod, judgement: Judgement, step: Action): Promise<Done | undefined> {
     const deed = { ...aboutPod(pod, judgement), ...this.#deedOf(pod, step), seen: pod };
     const { faults, receipt } = await this.sources.journal.carryOut([deed]);
-    // Until the watch tells of it, however long that lags.
+    // Until the watch tells of it, or the move is late.
     if (step.do === 'detach' && receipt) this.#turns.set(turnOf(pod, step), pod.metadata.uid, { ttl: MOVED_WITHIN_MS });
     if (faults.size === 0) return receipt && { step, what: deed.action, receipt };
     const error = faults.get(deed);

@@ -2,7 +2,7 @@
 import { RUNTIME_LABELS } from '../../api/labels.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
 import { ifThere } from '../../kube/kubeError.js';
-import { RESOURCES, type Deployment, type Pod, type ReplicaSet } from '../../kube/kubeObject.js';
+import { RESOURCES, trueCondition, type Deployment, type Pod, type ReplicaSet } from '../../kube/kubeObject.js';
 
 export interface MovedFrom {
   /** How many pods it wants. */
@@ -35,6 +35,6 @@ export async function movedFrom(api: Api, { metadata: { namespace, labels, owner
   const set = await ifThere(api.get<ReplicaSet>(RESOURCES.ReplicaSet.path(owner.name, namespace)));
   if (set?.metadata.uid !== from) return { wanted: 0 };
   if (set.spec.replicas === 0) return { wanted: 0, isMissed: await isUnavailable(api, set) };
-  const isOverQuota = (set.status?.conditions ?? []).some(({ type, status, message }) => type === 'ReplicaFailure' && status === 'True' && message?.includes('exceeded quota'));
+  const isOverQuota = trueCondition(set, 'ReplicaFailure')?.message?.includes('exceeded quota') === true;
   return { wanted: set.spec.replicas, isOverQuota };
 }

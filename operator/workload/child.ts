@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Workload } from '../../api/index.js';
 import { API_VERSION, GENERATION_MARK, LABELS, TEMPLATE_MARK } from '../../api/labels.js';
-import { RESOURCES, type Deployment, type Job, type KubeObject, type ResourceType } from '../../kube/kubeObject.js';
+import { RESOURCES, trueCondition, type Deployment, type Job, type KubeObject, type ResourceType } from '../../kube/kubeObject.js';
 import { hashOfTemplate, podTemplate } from './podTemplate.js';
 
 /** Tries of a Job's pods before it fails. */
@@ -49,10 +49,9 @@ export interface JobEnd {
 }
 
 /** Undefined while it goes on. */
-export function endOf({ status }: Pick<Job, 'status'>): JobEnd | undefined {
-  const holds = (type: string) => status?.conditions?.find((condition) => condition.type === type && condition.status === 'True');
-  if (holds('Complete')) return { to: 'Completed', reason: 'the Job is complete' };
-  const failed = holds('Failed');
+export function endOf(job: Pick<Job, 'status'>): JobEnd | undefined {
+  if (trueCondition(job, 'Complete')) return { to: 'Completed', reason: 'the Job is complete' };
+  const failed = trueCondition(job, 'Failed');
   return failed && { to: 'Failed', reason: `the Job failed: ${failed.reason ?? 'unknown'}` };
 }
 

@@ -6,7 +6,7 @@ import { cutText } from '../../receipts/write/buildStatement.js';
 import { othersOwn } from '../reconcile/carryOut.js';
 import { cureAfterRestore, registrationConditions } from '../reconcile/registration.js';
 import type { StatusPart, Urgent } from '../reconcile/resourceReconciler.js';
-import { isReady, type Deployment, type Pod } from '../../kube/kubeObject.js';
+import { isReady, trueCondition, type Deployment, type Pod } from '../../kube/kubeObject.js';
 import { stays } from '../scheduler/decide.js';
 import { CHANGED_TOO_LATE, isChangedTooLate, isNameTaken, NOT_ENFORCED, onLedgerOf, waitsFor } from './decide.js';
 import { MAX_DECISIONS, type SeenWorkload } from './gather.js';
@@ -17,7 +17,7 @@ const condition = ({ status }: Pod, type: string) => status?.conditions?.find((o
 
 /** What the API server answered to the pods that could not be created; of a Deployment only, Jobs tell it by events. */
 function refusal({ child }: SeenWorkload): string | undefined {
-  return child?.status?.conditions?.find(({ type, status }) => type === 'ReplicaFailure' && status === 'True')?.message;
+  return child && trueCondition(child, 'ReplicaFailure')?.message;
 }
 
 function cutOff({ pods }: SeenWorkload): string | undefined {
@@ -54,8 +54,10 @@ function hindrance(seen: SeenWorkload): string | undefined {
   if (object.metadata.deletionTimestamp !== undefined && seen.pods.length > 0) return waitsFor(seen);
   if (isNameTaken(seen)) return othersOwn(object.spec.kind, object.metadata);
   if (isChangedTooLate(seen)) return CHANGED_TOO_LATE;
+  const faults = [cutOff(seen), refusal(seen)].filter(Boolean);
+  if (faults.length > 0) return faults.join('; ');
   const against = preview?.decision === 'refuse' ? preview.message : undefined;
-  return ([cutOff(seen), refusal(seen)].filter(Boolean).join('; ') || undefined) ?? waiting(seen) ?? against ?? stuckContainer(seen) ?? idleJob(seen);
+  return waiting(seen) ?? against ?? stuckContainer(seen) ?? idleJob(seen);
 }
 
 /** How a former one of its name ended says nothing of this one, unless it was slashed. */
