@@ -90,6 +90,75 @@ describe('LeaderElection', () => {
     expect(server.lease?.spec.holderIdentity).toBe('');
   });
 
+  describe('asked to stop', () => {
+    /** Resolves when the next write is made, whose answer comes by `answer()`. */
+    function withheldAnswer(api: KubeApi): Promise<{ answer: () => void }> {
+      const write = api.replace.bind(api);
+      return new Promise((made) => {
+        api.replace = async <T>(path: string, body: unknown) => {
+          api.replace = write;
+          const written = await write<T>(path, body);
+          await new Promise<void>((answer) => made({ answer }));
+          return written;
+        };
+      });
+    }
+    function candidate() {
+      const server = new LeaseServer();
+      server.lease = lease('', '0');
+      const api = server.api();
+      return { server, api, one: new LeaderElection(api, { ...options, durationMs: 100 }, silentLogger()) };
+    }
+
+    it('gives back a lease whose renewal was written, and not answered', async () => {
+      const { server, api, one } = candidate();
+      await one.acquire(() => undefined);
+      await withheldAnswer(api);
+      await one.release();
+      expect(server.lease?.spec.holderIdentity).toBe('');
+    });
+
+    it('gives back a lease that it was just taking', async () => {
+      const { server, api, one } = candidate();
+      const taken = withheldAnswer(api);
+      void one.acquire(() => undefined);
+      setTimeout((await taken).answer, 5);
+      await one.release();
+      expect(server.lease?.spec).toMatchObject({ holderIdentity: '', leaseTransitions: 3 });
+    });
+
+    it('takes none that it was just looking at', async () => {
+      const { server, one } = candidate();
+      await Promise.all([one.acquire(() => undefined), one.release()]);
+      await new Promise((resolve) => setTimeout(resolve, 5));
+      expect(server.lease).toEqual(lease('', '0'));
+    });
+
+    it('leaves it to another that has taken it', async () => {
+      const { server, one } = candidate();
+      await one.acquire(() => undefined);
+      server.lease = lease('next', '99');
+      await one.release();
+      expect(server.lease).toEqual(lease('next', '99'));
+    });
+
+    it('does not give back that of its next turn, when the refusal comes late', async () => {
+      const { server, api, one } = candidate();
+      await one.acquire(() => undefined);
+      const write = api.replace.bind(api);
+      let refuse: (error: Error) => void = () => undefined;
+      api.replace = () => new Promise((_resolve, reject) => (refuse = reject));
+      await one.release();
+      const holders = new Set<string | undefined>();
+      api.replace = <T>(path: string, body: unknown) => (holders.add((body as Lease).spec.holderIdentity), write<T>(path, body));
+      await one.acquire(() => undefined);
+      refuse(new KubeError('Conflict', 409, 'changed'));
+      await new Promise((resolve) => setTimeout(resolve, 20));
+      expect([...holders, server.lease?.spec.holderIdentity]).toEqual(['me', 'me']);
+      await one.release();
+    });
+  });
+
   it('takes the lease of one that is gone after its duration on the own clock', async () => {
     const server = new LeaseServer();
     server.lease = lease('dead');

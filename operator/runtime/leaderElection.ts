@@ -1,5 +1,6 @@
 // One leader at a time by a Lease, as client-go does it: a lease counts as over when its record has not changed for its duration on our own clock,
 // or, sooner, when its holder's process is gone. A leader that is slow to renew it asks for a longer one.
+import { settlesWithin } from '../../api/settlesWithin.js';
 import { describeError } from '../../kube/describeError.js';
 import { microTime } from '../../kube/microTime.js';
 import type { HolderState, HolderWatch } from './holderWatch.js';
@@ -17,6 +18,7 @@ export const HOLDER_ADDRESS = 'enc.metanode.io/holder-address';
 
 /** After a try that was late or failed, so long the lease is written for so many times its duration: a busy leader that lost it would leave the next one busier still. */
 const STRAINED = { forMs: 60_000, times: 3 };
+const GIVE_BACK_TRIES = 3;
 
 export interface LeaseOptions {
   namespace: string;
@@ -77,6 +79,8 @@ export class LeaderElection {
   #stopped = false;
   #wake: (() => void) | undefined;
   #leading: Promise<void> | undefined;
+  /** Resolves when the last write is answered or has failed. */
+  #written: Promise<unknown> | undefined;
 
   constructor(
     private readonly api: KubeApi,
@@ -108,15 +112,27 @@ export class LeaderElection {
     this.#stopped = true;
     this.#wake?.();
     await this.#leading;
-    const { lease } = this.#observed;
-    if (!lease || !this.#mine) return;
-    const free = { ...lease, spec: { ...lease.spec, holderIdentity: '', leaseDurationSeconds: 1, renewTime: microTime() } };
-    const given = this.api.replace(this.#path, free).catch((error: unknown) => {
+    const given = this.#giveBack().catch((error: unknown) => {
       this.logger.warn(`the lease was not given back: ${describeError(error).message}`, { code: describeError(error).code });
     });
     // Without an answer for longer than that, it is over anyway.
-    await Promise.race([given, this.#pause(this.options.durationMs)]);
-    this.#wake?.();
+    await settlesWithin(given, this.options.durationMs);
+  }
+
+  /** A write that is under way can make the lease ours, or change its version before it is given back. */
+  async #giveBack(): Promise<void> {
+    if (!this.#mine) await this.#written;
+    // An answer can come so late that the lease is that of the next turn.
+    for (let tries = GIVE_BACK_TRIES; this.#stopped && this.#mine; tries -= 1) {
+      const lease = this.#observed.lease!;
+      try {
+        await this.api.replace(this.#path, { ...lease, spec: { ...lease.spec, holderIdentity: '', leaseDurationSeconds: 1, renewTime: microTime() } });
+        return;
+      } catch (error) {
+        if (tries === 1 || !isKubeError(error, 'Conflict')) throw error;
+        await this.#observe();
+      }
+    }
   }
 
   get #mine(): boolean {
@@ -212,10 +228,10 @@ export class LeaderElection {
   async #tried(durationMs: number): Promise<boolean> {
     try {
       const step = await this.#decide();
-      if (step === 'wait') return false;
-      const wanted = nextLease(this.#observed.lease, { ...this.options, durationMs }, microTime());
-      const written = step === 'create' ? await this.api.create<Lease>(this.#collection, wanted) : await this.api.replace<Lease>(this.#path, wanted);
-      this.#observed = { lease: written, changedAt: this.now() };
+      if (step === 'wait' || this.#stopped) return false;
+      const writing = this.#write(step, nextLease(this.#observed.lease, { ...this.options, durationMs }, microTime()));
+      this.#written = writing.catch(() => undefined);
+      await writing;
       return true;
     } catch (error) {
       const { code, message } = describeError(error);
@@ -225,6 +241,11 @@ export class LeaderElection {
       this.#strain();
       return false;
     }
+  }
+
+  async #write(step: LeaseStep, wanted: Lease): Promise<void> {
+    const lease = step === 'create' ? await this.api.create<Lease>(this.#collection, wanted) : await this.api.replace<Lease>(this.#path, wanted);
+    this.#observed = { lease, changedAt: this.now() };
   }
 
   async #decide(): Promise<LeaseStep> {
