@@ -1,6 +1,6 @@
 // What a former leader leaves to the next one, with whom it shares the copies of the cluster; and what a change of policies calls for.
 import { randomUUID } from 'node:crypto';
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { TrafficRule } from '../api/index.js';
 import { FINALIZER } from '../api/labels.js';
 import { sample } from '../api/testing/samples.js';
@@ -336,6 +336,66 @@ it('hears that a node is back, also while it lists the nodes and the blocks of b
   expect((receipt.mock.contexts[0] as LostNodes).why('eu-1')).toBeUndefined();
   receipt.mockRestore();
   await operator.stop();
+});
+
+describe('a rule that others change on the ledger', () => {
+  const put = rulePut();
+  const other = { ...put, uid: 'another', spec: { ...put.spec, priority: 7 } };
+
+  /** The operator of a cluster that has this rule, once that is active. */
+  async function clusterWithRule(client: MemoryChain, { name, uid, spec }: Payloads['rule.put']) {
+    const rule = { ...sample('TrafficRule'), metadata: { name, uid, generation: 1, resourceVersion: '1', finalizers: [FINALIZER] }, spec };
+    let status: TrafficRule['status'];
+    const api = clusterOf({ [RESOURCES.TrafficRule.collection]: rule }, (path, object) => (status = path.includes('trafficrules') ? (object as TrafficRule).status : status));
+    const [logger, metrics] = [silentLogger(), createMetrics()];
+    const operator = new Operator({ api, client, genesis: client.ledger.genesis, logger, metrics, informers: createInformers(api, logger, metrics), books: new PodBooks(client, logger), identity: uid });
+    onTestFinished(() => operator.stop());
+    await operator.start();
+    await vi.waitFor(() => expect(status).toBeDefined(), 5_000);
+    return () => ({ state: status?.state, accepted: status?.conditions?.find(({ type }) => type === 'Accepted')?.reason });
+  }
+  async function active() {
+    const client = new MemoryChain(new TestChain(testGenesis({ protocol: 2 })));
+    const says = await clusterWithRule(client, put);
+    expect(says().state).toBe('Active');
+    const send = <T extends 'rule.put' | 'rule.remove'>(type: T, payload: Payloads[T]) => client.commit([client.ledger.sign('operator', type, payload, { operationId: randomUUID() })]);
+    const puts = () => client.statements().filter(({ operationType }) => operationType === 'rule.put').map(({ object }) => object?.uid);
+    return { client, says, send, puts, inForce: () => client.policySet().rules[0]?.spec };
+  }
+  const awhile = () => new Promise((resolve) => setTimeout(resolve, 200));
+
+  it('takes its place back from a former one that was registered late', async () => {
+    const { says, send, puts, inForce } = await active();
+    send('rule.put', other);
+    await vi.waitFor(() => expect(puts()).toEqual([put.uid, other.uid, put.uid]), 5_000);
+    expect([inForce(), says().state]).toEqual([put.spec, 'Active']);
+  });
+
+  it.each([
+    ['changed', 'rule.put', { ...other, uid: put.uid, generation: 9 }, 'StaleGeneration'],
+    ['removed', 'rule.remove', { name: put.name, uid: put.uid }, 'RemovedSince'],
+  ] as const)('says so when it was %s under its own uid', async (_what, type, payload, accepted) => {
+    const { says, send } = await active();
+    send(type, payload);
+    await vi.waitFor(() => expect(says()).toEqual({ state: 'Refused', accepted }), 5_000);
+  });
+
+  it('stays in force when a second cluster has another of that name, which is told, and has its turn when the first is removed', async () => {
+    const { client, says, send, puts, inForce } = await active();
+    const second = await clusterWithRule(client, other);
+    await vi.waitFor(() => expect(second()).toEqual({ state: 'Refused', accepted: 'NameTaken' }), 5_000);
+    await awhile();
+    expect([puts(), inForce(), says().state]).toEqual([[put.uid, other.uid, put.uid], put.spec, 'Active']);
+    send('rule.remove', { name: put.name, uid: put.uid });
+    await vi.waitFor(() => expect([second().state, inForce()]).toEqual(['Active', other.spec]), 5_000);
+  });
+
+  it('is active in two clusters that have the same text, and is not put by turns', async () => {
+    const { client, says, puts } = await active();
+    const second = await clusterWithRule(client, { ...other, spec: put.spec });
+    await awhile();
+    expect([puts(), says().state, second().state]).toEqual([[put.uid, other.uid], 'Active', 'Active']);
+  });
 });
 
 describe('after a vote', () => {

@@ -1,4 +1,5 @@
 // The operator: watches the cluster and the chain, and turns every change of either into keys for its controllers.
+import { hashOfJson } from '../chain/client/hashOfJson.js';
 import type { ChainClient } from '../chain/client/types.js';
 import { stateKeys, type Genesis, type NodeRecord } from '../chain/types.js';
 import { protocolOf } from '../policy/types.js';
@@ -61,6 +62,7 @@ export interface OperatorOptions {
   dns?: ClusterDns | undefined;
 }
 
+const CHANGE_MEMBER: readonly string[] = ['Registered', 'Updated', 'Removed'];
 const MAKE_WAY: readonly string[] = ['emergency.end', 'account.transfer', 'tenant.assign', 'tenant.agree'];
 /** A pod that waits may be placed now. A vote or a case can end an emergency, or bring a node back. */
 const makesWay = ({ outcome, operationType, code, object }: ReceiptPredicate): boolean =>
@@ -276,6 +278,7 @@ export class Operator {
     this.#feed.onReceipt((predicate) => {
       for (const node of this.#lostNodes.receipt(predicate)) this.#nodeLostOrBack(node);
       if (predicate.outcome === 'applied') this.#applied(predicate);
+      if (CHANGE_MEMBER.includes(predicate.code)) this.#memberChanged(predicate);
       if (makesWay(predicate)) waiting.somethingChanged();
       if (predicate.code === 'Admitted' && predicate.object?.uid) this.#controllers.admitted(predicate.object.uid);
       // A vote may have changed or removed what their objects say is in force. Under protocol version 1 a pass would put back what it removed.
@@ -318,6 +321,15 @@ export class Operator {
         for (const key of encClusters.refusals.keys()) encClusters.refusals.forget(key);
         return encClusters.addAll();
     }
+  }
+
+  /** A policy or rule whose spec the ledger has no more would go on saying that it is in force. */
+  #memberChanged({ object: named, details }: ReceiptPredicate): void {
+    if (named?.kind !== 'BisoPolicy' && named?.kind !== 'TrafficRule') return;
+    const kind = named.kind === 'BisoPolicy' ? 'bisoPolicies' : 'trafficRules';
+    const object = this.#informers[kind].get(named.name);
+    if (!object || object.metadata.deletionTimestamp !== undefined) return;
+    if (hashOfJson(object.spec) !== (details as { hash?: string } | null)?.hash) this.#controllers[kind].controller.queue.add(named.name);
   }
 
   #transitioned(to: string, pod: Pod | undefined): void {

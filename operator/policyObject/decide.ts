@@ -21,17 +21,23 @@ function transactions({ object, member }: SeenPolicyObject): { put: TransactionS
   }
 }
 
-/** A vote changes the text on the ledger, and not the generation; what it has put is of any object that has its text. */
-function onLedgerOf({ object, hash, member, isOfVote, refused }: SeenPolicyObject): SeenPolicyObject['member'] {
+/** A vote changes the text on the ledger, and not the generation; what it has put is of any object that has its text, and so is what another insists on. */
+function onLedgerOf({ object, hash, member, isOfVote, isBack, refused }: SeenPolicyObject): SeenPolicyObject['member'] {
   const { uid = '', deletionTimestamp } = object.metadata;
   const generation = ledgerGeneration(object.metadata);
-  if (member?.hash === hash) return isOfVote ? { ...member, uid, generation } : member;
+  if (member?.hash === hash) return isOfVote || isBack ? { ...member, uid, generation } : member;
   return isInSync(object, member) || (deletionTimestamp !== undefined && refused?.code === 'GovernedByVote') ? undefined : member;
 }
 
+function refusedOf({ object: { kind, metadata }, hash, member, isBack, policyHeight, refused }: SeenPolicyObject): SeenPolicyObject['refused'] {
+  if (!isBack || member?.hash === hash) return refused;
+  const cure = "If that is of another cluster on this chain, rename one of them; if not, restart the operator, and see whether its key is abused (docs/operations/lost-keys.md)";
+  return { generation: ledgerGeneration(metadata), policyHeight, code: 'NameTaken', reason: `another ${kind} ${metadata.name}, with uid ${member?.uid} and another spec, was put in force again in place of this one. ${cure}` };
+}
+
 export function plan(seen: SeenPolicyObject): Plan {
-  const { object, refused, leftMs = 0 } = seen;
-  return until(leftMs, planRegistration({ object, onLedger: onLedgerOf(seen), refused, ...transactions(seen) }));
+  const { object, leftMs = 0 } = seen;
+  return until(leftMs, planRegistration({ object, onLedger: onLedgerOf(seen), refused: refusedOf(seen), ...transactions(seen) }));
 }
 
 /** Of an exception that the ledger has. */
@@ -42,8 +48,8 @@ function withoutEffect({ leftMs = 1, unapproved = [] }: SeenPolicyObject): Omit<
 
 /** They all have the same status; only exceptions expire. */
 export function status(seen: SeenPolicyObject, present: PolicyExceptionStatus): StatusPart<PolicyException> {
-  const { object, policyHeight, refused } = seen;
-  const member = onLedgerOf(seen);
+  const { object, policyHeight } = seen;
+  const [member, refused] = [onLedgerOf(seen), refusedOf(seen)];
   const inSync = isInSync(object, member);
   const known = present.hash === member?.hash && present.observedGeneration === object.metadata.generation ? present.policyHeight : undefined;
   // One that is still to come is of a former chain.

@@ -17,6 +17,8 @@ export interface SeenPolicyObject<R extends PolicyObject = PolicyObject> {
   member: PolicySetMember | undefined;
   /** The member is not of this object, and a vote has put it. */
   isOfVote?: boolean;
+  /** The member is of another object, and has been put again since this one took its place. */
+  isBack?: boolean;
   policyHeight: number;
   /** The ledger refused this generation and would do so again. */
   refused: Refused | undefined;

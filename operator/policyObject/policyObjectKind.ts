@@ -2,14 +2,20 @@
 import type { ResourceKind, StatusPart } from '../reconcile/resourceReconciler.js';
 import { plan, status } from './decide.js';
 import { gather, type PolicyObject, type PolicyObjectSources, type SeenPolicyObject } from './gather.js';
+import { Rivals } from './rivals.js';
 
 export function policyObjectKind<R extends PolicyObject>(
   kind: R['kind'],
   sources: PolicyObjectSources,
 ): ResourceKind<R, SeenPolicyObject<R>> {
+  const rivals = new Rivals();
   return {
     kind,
-    gather: (object, refused, minHeight) => gather(sources, object, refused, minHeight),
+    async gather(object, refused, minHeight) {
+      const seen = await gather(sources, object, refused, minHeight);
+      return { ...seen, isBack: rivals.isBack(seen) };
+    },
+    applied: (object, outcome) => rivals.applied(object, outcome),
     plan: (seen) => plan(seen as SeenPolicyObject),
     status: (seen, present) => status(seen as SeenPolicyObject, present) as StatusPart<R>,
   };
