@@ -61,6 +61,7 @@ describe('decide', () => {
     ['keeps it meanwhile for as long as it serves', step(moved, 'migrate', [gated]), { do: 'nothing' }],
     ['lets one that was cut off meanwhile serve again when it may', step(cutMeanwhile, 'none'), { do: 'restore' }],
     ['does not cut off one that may run again, however long its move takes', step(movedFor(MOVED_WITHIN_MS), 'none'), { do: 'nothing' }],
+    ['moves one that is cut off past a late one that is allowed again', step(pod('sibling', { labels: { [RUNTIME_LABELS.cut]: 'true' } }), 'migrate', [movedFor(MOVED_WITHIN_MS)]), { do: 'detach' }],
     ['lets them wait for their turn cut off', step(pod('a', { labels: { [RUNTIME_LABELS.cut]: 'true' } }), 'migrate', [cutMeanwhile]), { do: 'nothing', againMs: 30_000 }],
     ['cuts off what no ReplicaSet makes again', step(pod('a', { owned: [] }), 'migrate'), { do: 'cut' }],
     ['cuts off a pod whose annotations are full, so that it could not be moved', step(pod('a', { more: { annotations: { fill: 'ü'.repeat(131_060) } } }), 'migrate'), { do: 'cut' }],
@@ -166,12 +167,24 @@ describe('an old pod that has none in its place', () => {
     ['nor when it is cut off', cutOff, [], { wanted: 0, isMissed: true }, 'removeMoved'],
     ['stays while it serves in a full quota', moved, [], { wanted: 1, isOverQuota: true }, 'nothing'],
     ['frees that quota when it is cut off', cutOff, [], { wanted: 1, isOverQuota: true }, 'stop'],
-    ['but shows the others of its ReplicaSet first that they are late', cutFor(44_000), [], { wanted: 1, isOverQuota: true }, 'nothing'],
-    ['and goes then', cutFor(45_000), [], { wanted: 1, isOverQuota: true }, 'stop'],
+    ['at once also when it is late: its ReplicaSet tries less and less often', cutFor(0), [], { wanted: 1, isOverQuota: true }, 'stop'],
     ['stays as an orphan, be it not ready', { ...moved, status: sick.status! }, [], { isOrphan: true }, 'nothing'],
-    ['until it is cut off', cutFor(45_000), [], { isOrphan: true }, 'stop'],
+    ['until it is cut off', cutFor(0), [], { isOrphan: true }, 'stop'],
   ])('%s', (_, old, others, from, expected) => {
     expect(decide({ pod: old, judgement: judged('migrate'), region: 'US', neighbours: [old, ...others], now: NOW, ...from }).do).toBe(expected);
+  });
+
+  it('goes as an orphan that is cut off, whatever its policy asks for by now', () => {
+    expect(decide({ pod: cutOff, judgement: judged('cut'), region: 'US', neighbours: [cutOff], now: NOW, isOrphan: true }).do).toBe('stop');
+  });
+
+  it.each<[string, Pod, object, string[] | undefined]>([
+    ['names the others of its ReplicaSet when it goes for a quota', cutFor(0), { isOverQuota: true }, ['sibling']],
+    ['and when it cannot be cut off', late, { openedBy: 'allow-all' }, ['sibling']],
+    ['but not before its time is up', cutOff, { isOverQuota: true }, undefined],
+  ])('%s', (_, old, more, overdue) => {
+    const neighbours = [old, pod('sibling'), pod('stranger', { owned: owner('ReplicaSet', 'other') })];
+    expect(decide({ pod: old, judgement: judged('migrate'), region: 'US', neighbours, now: NOW, wanted: 2, ...more })).toEqual({ do: 'stop', why: expect.any(String) as string, overdue });
   });
 
   it.each<MovedFrom>([{ wanted: 1 }, { wanted: 0, isMissed: true }, { isOrphan: true }])('stays as the last that serves, however late, if it is allowed again: %j', (from) => {

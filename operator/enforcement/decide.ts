@@ -21,8 +21,6 @@ const MOVED_AT_ONCE = { share: 0.25, most: 16 };
 export const MOVED_WITHIN_MS = 5 * 60_000;
 /** So often one that waits looks whether its turn has come, or its ReplicaSet wants fewer, of which no pod need tell. */
 const NEXT_TURN_MS = 30_000;
-/** So long one that is late stays at least: by it the others of its ReplicaSet know that they are to be cut off too, and not given as long again. */
-const STUCK_FOR_MS = 1.5 * NEXT_TURN_MS;
 /** What has to go has no longer than this, whatever it asks for itself: Kubernetes' own default. */
 export const STOP_WITHIN_S = 30;
 /** By it a ReplicaSet knows its pods, that of a Deployment or of an Argo Rollout: without it the pod runs on and another is made in its place. */
@@ -34,9 +32,10 @@ export type Step =
   | { do: 'detach'; controller: string; annotations: Record<string, string>; instead: Step }
   /** `replacedBy` absent: its ReplicaSet wants no other in its place. */
   | { do: 'removeMoved'; replacedBy?: Pod }
-  | { do: 'cut'; annotations?: Record<string, string> }
+  /** `overdue`: uids of the pods whose time is up with this one's. Once it is gone, as where a cut fails, nothing in the cluster says so. */
+  | { do: 'cut'; annotations?: Record<string, string>; overdue?: string[] }
   | { do: 'restore'; annotations?: Record<string, null> }
-  | { do: 'stop'; why?: string }
+  | { do: 'stop'; why?: string; overdue?: string[] }
   | { do: 'mark'; region: string };
 
 export interface Seen extends MovedFrom {
@@ -53,6 +52,8 @@ export interface Seen extends MovedFrom {
   isKeptOpen?: boolean;
   /** The NetworkPolicies of its namespace cannot be read. */
   isBlind?: boolean;
+  /** The move of another pod of its ReplicaSet has just come to nothing. */
+  isOverdue?: boolean;
 }
 
 const nothing = (why: string): Step => ({ do: 'nothing', why });
@@ -110,23 +111,17 @@ function moving(controller: string, seen: Seen): Step {
   // Where one of the others has stopped serving, those that serve are never enough.
   const isReplaced = replacedBy !== undefined && (isLate(pod, now) || pod.metadata.annotations?.[BESIDE_ANNOTATION] === undefined);
   if (isReplaced || isSpare(seen, own, later)) return { do: 'removeMoved', ...(replacedBy ? { replacedBy } : {}) };
-  return unreplaced(seen, own);
+  const step = unreplaced(seen, own);
+  return (step.do === 'stop' || step.do === 'cut') && isLate(pod, now) ? { ...step, overdue: own.map(({ metadata }) => metadata.uid) } : step;
 }
 
 function unreplaced(seen: Seen, own: readonly Pod[]): Step {
   const { pod, judgement, now } = seen;
-  const why = judgement.remedy === 'migrate' ? whyInTheWay(seen, own) : undefined;
-  if (why) return outOfTheWay(seen, why);
+  const why = judgement.remedy === 'migrate' || seen.isOrphan ? whyInTheWay(seen, own) : undefined;
+  if (why) return { do: 'stop', why: `it is cut off, and the pod in its place ${why}` };
   if (judgement.remedy === 'cut' || (isViolating(judgement) && isLate(pod, now))) return cut(seen);
   const left = MOVED_WITHIN_MS - (now - sinceOf(pod));
   return { do: 'nothing', why: 'waiting until the pod in its place is placed and ready', againMs: left > 0 ? Math.min(NEXT_TURN_MS, left) : NEXT_TURN_MS };
-}
-
-function outOfTheWay(seen: Seen, why: string): Step {
-  const lateFor = seen.now - sinceOf(seen.pod) - MOVED_WITHIN_MS;
-  const step = cut(seen);
-  const isAwaited = step.do === 'nothing' && lateFor >= 0 && lateFor < STUCK_FOR_MS;
-  return isAwaited ? { ...step, againMs: STUCK_FOR_MS - lateFor } : { do: 'stop', why: `it is cut off, and the pod in its place ${why}` };
 }
 
 /** Kubernetes takes no more bytes of annotations: whoever fills them would keep his pod from being moved. */
@@ -148,11 +143,12 @@ function migrate(seen: Seen): Step {
   // Its cut was opened again, and its owner may keep the move from ever beginning.
   if (isCut(pod) && instead.do === 'stop') return instead;
   const { own, underWay } = podsOf(owner.uid, neighbours);
-  // Nothing serves in that one's place: this one would wait for its turn as long, and may not go on meanwhile either. One that is allowed again is never cut off.
-  const isStuck = underWay.some((one) => isCut(one) || (isLate(one, now) && !inPlaceOf(one, own)));
-  if (isStuck && instead.do !== 'nothing') return instead;
+  // Nothing serves in their place: this one would wait for its turn as long, and may not go on meanwhile either.
+  const stalled = underWay.filter((one) => isCut(one) || (isLate(one, now) && !inPlaceOf(one, own)));
+  if ((stalled.length > 0 || seen.isOverdue) && instead.do !== 'nothing') return instead;
   const isBeside = underWay.length > 0;
-  if (isStuck || (isBeside && !mayJoin({ own, underWay }))) return { do: 'nothing', why: 'other pods of its ReplicaSet are being moved', againMs: NEXT_TURN_MS };
+  // One that is allowed again is never cut off, and may be under way for good.
+  if (stalled.some(isCut) || (underWay.length > stalled.length && !mayJoin({ own, underWay }))) return { do: 'nothing', why: 'other pods of its ReplicaSet are being moved', againMs: NEXT_TURN_MS };
   const annotations = {
     [BEFORE_ANNOTATION]: own.filter(stays).map(({ metadata }) => metadata.uid).join(','),
     [SINCE_ANNOTATION]: new Date(now).toISOString(),

@@ -9,6 +9,7 @@ import { outlineOf } from '../podCopy.js';
 import { createMetrics } from '../runtime/metrics.js';
 import type { Pod } from '../../kube/kubeObject.js';
 import { journalTelling, type Tell } from '../testing/journalTelling.js';
+import { MOVED_WITHIN_MS, SINCE_ANNOTATION } from './decide.js';
 import { EnforcementReconciler, type EnforcementSources } from './enforcementReconciler.js';
 import { RunningPods } from './runningPods.js';
 
@@ -264,6 +265,22 @@ it('one pod of a ReplicaSet is moved at a time, though all are judged at once an
   running.remove('a');
   await reconciler.reconcile('c');
   expect(moved).toEqual(['a', 'c']);
+});
+
+it.each([
+  ['another NetworkPolicy would open the cut', { networkPoliciesOf: () => [{ metadata: { name: 'allow' }, spec: { podSelector: {}, ingress: [{}] } }] }],
+  ['a quota lets no NetworkPolicy be made', { cutOff: () => Promise.reject(new KubeError('Forbidden', 403, 'exceeded quota: none, limited: count/networkpolicies.networking.k8s.io=0')) }],
+])('the others of a ReplicaSet are not given five minutes anew when the first is gone, where %s', async (_, more) => {
+  const api = { get: async () => ({ metadata: { uid: 'rs' }, spec: { replicas: 2 } }), patch: vi.fn(), delete: vi.fn(async (_path: string) => undefined) };
+  const { pod, running, reconciler } = stand('app:1', taken, { client: { policySet: () => aPolicySet({ policies: [euOnly] }) }, regions: { of: async () => 'US' }, api, now: () => NOON, ...more });
+  const owner = { apiVersion: 'apps/v1', kind: 'ReplicaSet', name: 'shop', uid: 'rs' };
+  const put = (uid: string, metadata: object) => running.put({ ...pod, metadata: { ...pod.metadata, name: uid, uid, ...metadata } });
+  put('first', { labels: { [RUNTIME_LABELS.moving]: 'rs' }, annotations: { [SINCE_ANNOTATION]: new Date(NOON - MOVED_WITHIN_MS).toISOString() }, ownerReferences: [owner] });
+  put('second', { labels: { 'pod-template-hash': 'h' }, ownerReferences: [{ ...owner, controller: true }] });
+  await reconciler.reconcile('first');
+  running.remove('first');
+  await reconciler.reconcile('second');
+  expect([api.patch.mock.calls, api.delete.mock.calls.map(([path]) => path.split('/').at(-1))]).toEqual([[], ['first', 'second']]);
 });
 
 describe('while the watch of pods lags', () => {

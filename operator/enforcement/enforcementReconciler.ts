@@ -88,6 +88,8 @@ export class EnforcementReconciler implements Reconciler {
   readonly #turns = boundedCache<string>(10_000, { ttl: TURN_MS });
   /** By uid, the last step that was taken, and on which copy: while the watch lags, each pass would take it again, with another receipt. */
   readonly #taken = boundedCache<string>(10_000, { ttl: MOVED_WITHIN_MS });
+  /** Uids of pods that would else be given, one after another, as long as the first of their ReplicaSet has had in vain. */
+  readonly #overdue = boundedCache<true>(50_000, { ttl: MOVED_WITHIN_MS });
   readonly #overtakings: Overtakings;
 
   constructor(private readonly sources: EnforcementSources) {
@@ -149,6 +151,7 @@ export class EnforcementReconciler implements Reconciler {
         return running.inNamespace(namespace);
       },
       isKeptOpen: isKeptOpen(namespace),
+      isOverdue: this.#overdue.has(pod.metadata.uid),
       get openedBy() {
         return openedBy(pod, networkPoliciesOf(namespace) ?? [], dns);
       },
@@ -157,6 +160,7 @@ export class EnforcementReconciler implements Reconciler {
       },
     };
     const step = decide(seen);
+    if ('overdue' in step) for (const uid of step.overdue ?? []) this.#overdue.set(uid, true);
     return this.#taken.get(pod.metadata.uid) === stepOn(pod, step) ? { do: 'nothing', why: 'the watch has yet to tell of what was done to it' } : this.#inTurn(pod, step);
   }
 
