@@ -89,6 +89,13 @@ describe('labels that a pod was given later', () => {
   ])('%s', (_name, selector, labels, remedy) => {
     expect(judge(about(selector), { facts: admitted, region: 'US', time: NOON, labels }).remedy).toBe(remedy);
   });
+
+  it.each([['audit', 'none'], ['reject_workload', 'report']] as const)('hide nothing that a policy with %s has to say, and have nothing said twice', (violationAction, remedy) => {
+    const ruleAbout = (name: string, matchLabels: Record<string, string>) => ({ ...rule!, name, match: { podSelector: { matchLabels } }, requirement: { regions: ['US'] } });
+    const set = withPolicy({ violationAction, rules: [ruleAbout('then', { tier: 'secret' }), ruleAbout('now', { tier: 'open' }), ruleAbout('always', {})] });
+    const judgement = judge(set, { facts: admitted, region: 'EU', time: NOON, labels: { tier: 'open' } });
+    expect([judgement.remedy, judgement.verdict.violations.map((one) => one.rule).toSorted()]).toEqual([remedy, ['always', 'now', 'then']]);
+  });
 });
 
 describe('concernedBy', () => {

@@ -78,7 +78,14 @@ export function judge(set: PolicySet, running: RunningPod): Judgement {
   const admitted = judgeAs(set, running);
   if (labels === undefined || isDeepStrictEqual(labels, facts.pod!.labels)) return admitted;
   const now = judgeAs(set, { ...running, facts: withLabels(facts, labels) });
-  return graver(now.remedy, admitted.remedy) === now.remedy ? now : admitted;
+  return graver(now.remedy, admitted.remedy) === now.remedy ? withViolations(now, admitted) : withViolations(admitted, now);
+}
+
+/** What is only reported would else be hidden by a label. */
+function withViolations(judgement: Judgement, { verdict: other }: Judgement): Judgement {
+  const { violations } = judgement.verdict;
+  const more = other.violations.filter(({ kind, name, rule }) => !violations.some((one) => one.kind === kind && one.name === name && one.rule === rule));
+  return { ...judgement, verdict: { ...judgement.verdict, violations: [...violations, ...more].slice(0, MAX_LISTED) } };
 }
 
 /** Whether another pod like it would be admitted, and allowed in some region. */
