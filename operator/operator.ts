@@ -232,7 +232,7 @@ export class Operator {
   }
 
   #followCluster(): void {
-    const { pods, deployments, jobs, nodes, namespaces, limitRanges, workloads, networkPolicies, othersNetworkPolicies, services, encClusters } = this.#informers;
+    const { pods, deployments, jobs, nodes, namespaces, limitRanges, workloads, networkPolicies, othersNetworkPolicies, services, encClusters, proposals, disputes } = this.#informers;
     const { scheduler, nodes: nodeController, isOthers, partChanged } = this.#controllers;
     pods.onChange((change) => {
       const { uid } = change.object.metadata;
@@ -265,6 +265,13 @@ export class Operator {
       const said = ({ metadata }: KubeObject) => metadata.annotations?.[ENFORCES_ANNOTATION];
       if (change.type !== 'updated' || said(change.old) === said(change.object)) return;
       for (const namespace of this.#running.namespaces()) this.#controllers.networks.queue.add(namespace);
+    });
+    // Receipts that came before the watch told of that id have called for no pass.
+    proposals.onChange((change) => {
+      if (change.type === 'updated' && change.old.status?.proposalId !== change.object.status?.proposalId) this.#addInstructed(change.object.status?.proposalId);
+    });
+    disputes.onChange((change) => {
+      if (change.type === 'updated' && change.old.status?.caseId !== change.object.status?.caseId) this.#addInstructed(change.object.status?.caseId);
     });
     networkPolicies.onChange(({ object }) => this.#controllers.networks.queue.add(object.metadata.namespace ?? ''));
     for (const policies of [networkPolicies, othersNetworkPolicies]) {

@@ -89,6 +89,13 @@ describe('a Proposal', () => {
     expect(await pass(kind(), object)).toMatchObject({ sent: ['Proposed', 'BadInstruction', 'Voted'], status: { approve: 1 } });
   });
 
+  it('has its votes sent where a former leader’s transaction has brought it to the chain meanwhile', async () => {
+    const object = proposal([[0, true, 1], [1, true, 1]]); // prettier-ignore
+    const submit = client.submit.bind(client);
+    vi.spyOn(client, 'submit').mockImplementationOnce((type, payload) => submit(type, payload).then(() => submit(type, payload)));
+    expect(await pass(kind(), object)).toMatchObject({ sent: ['Stale', 'Voted', 'Voted'], refused: undefined, status: { approve: 2 } });
+  });
+
   it('is accepted once another object has brought all of it to the chain', async () => {
     await pass(kind(), proposal());
     expect((await pass(kind(), proposal(), { generation: 1, policyHeight: 0, code: 'Stale', reason: 'sign anew' })).conditions[0]).toBe('Accepted=True/Finalised');

@@ -74,11 +74,15 @@ async function applyChild({ api }: Hands, resource: ResourceType, object: KubeOb
   }
 }
 
+/** By a former leader, or by a try that was given up: what follows it is not to wait. An appeal can also be too old for the decision that it is against. */
+const wasCarried = (step: TransactionStep, code: string): boolean => code === 'Stale' && step.type === 'instruction.carry' && step.payload.type !== 'case.appeal';
+
 async function send({ chain }: Hands, step: TransactionStep, outcome: Outcome): Promise<void> {
   const { type, payload } = step;
   try {
     const result = await chain.send(type, payload);
     outcome.results.push(result);
+    if (wasCarried(step, result.code)) return;
     if (result.outcome === 'refused' || result.outcome === 'failed') outcome.refused = result;
     else if (!NO_CHANGE.includes(result.code)) outcome.actions.push(`${type}: ${result.code} at height ${result.height}`);
   } catch (error) {
