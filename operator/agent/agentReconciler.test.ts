@@ -1,5 +1,7 @@
 // Which nodes the agent speaks for, before it has looked at each of them.
-import { expect, it } from 'vitest';
+import { randomUUID } from 'node:crypto';
+import { describe, expect, it, vi } from 'vitest';
+import { ChainError } from '../../chain/client/chainError.js';
 import { signServiceEndpoint } from '../../chain/client/serviceEndpoint.js';
 import { ReadyChain } from '../../chain/ledger/testing/readyChain.js';
 import { nodeCommit, nodeSecret } from '../../chain/ledger/testing/samplePayloads.js';
@@ -10,7 +12,7 @@ import { MemoryChain } from '../testing/memoryChain.js';
 import { AgentReconciler, type AgentSources } from './agentReconciler.js';
 
 it('speaks for every node of its account from the first beat on, also for one whose new commitment is refused', async () => {
-  const records = ['a', 'b', 'theirs'].map((name) => ({ key: `node/${name}`, value: { name, operator: name === 'theirs' ? 'party' : 'agent' } }));
+  const records = ['a', 'b', 'theirs'].map((name) => ({ key: `node/${name}`, value: { name, commitment: {}, operator: name === 'theirs' ? 'party' : 'agent' } }));
   const reconciler = new AgentReconciler({
     account: 'agent',
     client: { listState: async () => records, getState: async () => records[0] },
@@ -114,4 +116,46 @@ it('does not speak for another account’s node that is not in the cluster: the 
 it('fails, so that it is tried again, where the ledger does not remove a node', async () => {
   const reconciler = agentOf(new ReadyChain(), { ...GONE, chain: { send: async () => ({ outcome: 'refused', code: 'InUse', reason: 'a pod came' }) } });
   await expect(reconciler.reconcile('eu-1')).rejects.toMatchObject({ code: 'InUse' });
+});
+
+describe('a commitment that lands after the agent has given it up', () => {
+  const commitment = nodeCommit('new-1');
+  /** It was sent for the Node with uid "first", which has become `then` since. */
+  async function landed(then: { uid: string; isLabelled?: true } | undefined) {
+    const ledger = new ReadyChain();
+    const [client, wake] = [new MemoryChain(ledger), vi.fn()];
+    let node: typeof then = { uid: 'first', isLabelled: true };
+    const send = vi.fn(async (type: 'node.remove', payload: { name: string }) => ledger.run('node-operator', type, payload));
+    const reconciler = agentOf(ledger, {
+      client,
+      wake,
+      chain: { send },
+      api: { get: () => Promise.reject(new KubeError('NotFound', 404, 'gone')) },
+      node: () => node && { metadata: { name: 'new-1', uid: node.uid } },
+      commitments: async (_name: string, _node: object, record?: NodeRecord) => (node?.isLabelled && !record ? { commitment } : { quiet: 'as it is' }),
+    });
+    const passInHalt = async () => {
+      send.mockRejectedValue(new ChainError('Timeout', 'no block came'));
+      await reconciler.reconcile('new-1').catch(() => undefined);
+      send.mockReset();
+    };
+    await passInHalt();
+    node = then;
+    await passInHalt();
+    client.commit([]);
+    expect(wake).not.toHaveBeenCalled();
+    expect(client.commit([ledger.sign('node-operator', 'node.commit', commitment, { operationId: randomUUID() })])).toMatchObject([{ code: 'Committed' }]);
+    expect(wake.mock.calls).toEqual([['new-1']]);
+    for (let pass = 0; pass < 3; pass++) await reconciler.reconcile('new-1');
+    return { sent: send.mock.calls.map(([type]) => type), isOnLedger: ledger.record(stateKeys.node('new-1')) !== undefined, isSpokenFor: reconciler.committed.has('new-1') };
+  }
+
+  it.each([
+    ['holds for its Node', { uid: 'first', isLabelled: true }, [], true],
+    ['is taken back where that is gone', undefined, ['node.remove'], false],
+    ['is not inherited by a Node of its name that nobody has admitted', { uid: 'second' }, ['node.lost', 'node.remove'], false],
+    ['holds for one for which the same was sent', { uid: 'second', isLabelled: true }, [], true],
+  ] as const)('%s', async (_, then, sent, stays) => {
+    expect(await landed(then)).toEqual({ sent, isOnLedger: stays, isSpokenFor: stays });
+  });
 });

@@ -8,6 +8,7 @@ import type { KubeApi } from '../../kube/kubeApi.js';
 import { ifThere } from '../../kube/kubeError.js';
 import { RESOURCES, type Node } from '../../kube/kubeObject.js';
 import { CommitmentRefused } from './commitmentRefused.js';
+import { LateCommitments } from './lateCommitments.js';
 
 /** What is to be committed of a node, signed by its key; or why nothing is. Throws CommitmentRefused. */
 export type CommitmentSource = (name: string, node: Node | undefined, record: NodeRecord | undefined) => Promise<({ commitment: NodeCommitment } | { quiet: string }) & { againMs?: number }>;
@@ -19,6 +20,8 @@ export interface AgentSources {
   events: EventRecorder;
   node: (name: string) => Node | undefined;
   commitments: CommitmentSource;
+  /** Has the node of this name looked at again. */
+  wake?: (name: string) => void;
   /** Public key of the account. */
   account: string;
 }
@@ -36,8 +39,11 @@ export class AgentReconciler implements Reconciler {
   readonly committed = new Set<string>();
   /** By name, the uid of the Node that the ledger's record is about; undefined where that was gone before it was seen. */
   readonly #uids = new Map<string, string | undefined>();
+  readonly #late: LateCommitments;
 
-  constructor(private readonly sources: AgentSources) {}
+  constructor(private readonly sources: AgentSources) {
+    this.#late = new LateCommitments(sources.client, (name) => sources.wake?.(name));
+  }
 
   /**
    * Reads which they are, all at once: a beat names them, and whoever is left out of it is silent while others are heard, so its pods would be removed.
@@ -55,7 +61,7 @@ export class AgentReconciler implements Reconciler {
     const { client, chain, node, commitments } = this.sources;
     const { value: record } = await client.getState<NodeRecord>(stateKeys.node(name));
     const present = node(name);
-    if (record?.operator !== this.sources.account) this.#uids.delete(name);
+    this.#learnUid(name, record);
     if (!present) return this.#leave(name, record);
     if (this.#isAnother(present, record)) return this.#replace(present, record!);
     const decision = await commitments(name, present, record);
@@ -65,11 +71,17 @@ export class AgentReconciler implements Reconciler {
       else this.committed.delete(name);
       return decision;
     }
-    const { outcome, code, reason, transactionId } = await chain.send('node.commit', decision.commitment);
+    const { outcome, code, reason, transactionId } = await this.#late.sending(decision.commitment, present.metadata.uid, () => chain.send('node.commit', decision.commitment));
     if (outcome !== 'applied') throw new CommitmentRefused(code, reason);
     this.committed.add(name);
     await this.sources.events.record(present, { type: 'Normal', reason: code, note: `${reason} (receipt ${transactionId})`, action: 'Commit' });
     return { receiptId: transactionId, ...(decision.againMs === undefined ? {} : { againMs: decision.againMs }) };
+  }
+
+  #learnUid(name: string, record: NodeRecord | undefined): void {
+    if (record?.operator !== this.sources.account) return void this.#uids.delete(name);
+    const uid = this.#late.nodeOf(record.commitment);
+    if (uid !== undefined) this.#uids.set(name, uid);
   }
 
   /** The stake behind it is free for another then: a cluster whose nodes come and go would run out of it. */

@@ -37,13 +37,14 @@ async function run(config: AgentConfig): Promise<number> {
   const chain = new ChainWriter(client, metrics);
   const places = new Map(config.nodes.map((place) => [place.name, place]));
   const offers = config.offers === undefined ? undefined : new Informer<ConfigMap>(api, within(config.offers, RESOURCES.ConfigMap), logger, metrics);
-  const reconciler = new AgentReconciler({
+  const reconciler: AgentReconciler = new AgentReconciler({
     api,
     client,
     chain,
     account: config.key.publicKey,
     events: new EventRecorder(api, logger, os.hostname()),
     node: (name) => nodes.get(name),
+    wake: (name) => controller.queue.add(name),
     commitments: offers
       ? offeredCommitments({ client, offer: (name) => offers.get(`${config.offers}/${name}`), named: places, challenge: (name) => challengeOffer(chain, api, { name, namespace: config.offers! }) })
       : ownCommitments({ client, chain, places, keys, networkBandwidth: config.networkBandwidth }),
@@ -76,9 +77,11 @@ async function run(config: AgentConfig): Promise<number> {
   const code = await untilStopped(begin, stopping, logger);
   heartbeats.stop();
   controller.queue.close();
-  await Promise.all([nodes.stop(), offers?.stop(), endpoints.stop()]);
-  await client.stop();
+  const stopped = Promise.all([nodes.stop(), offers?.stop(), endpoints.stop()]);
+  // They wait for what was asked, and an API server that does not answer keeps a request for half a minute.
   api.close();
+  await stopped;
+  await client.stop();
   return code;
 }
 

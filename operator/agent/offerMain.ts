@@ -84,8 +84,10 @@ async function run({ kubeconfig, node: name, namespace, chainId, nodesFile, node
   endpoints?.start();
   logger.info('offering a node', { node: name, namespace, chainId, blsPublicKey: key.publicKey });
   await asked;
-  await Promise.all([controller.stop(), nodes.stop(), endpoints?.stop()]);
+  const stopped = Promise.all([controller.stop(), nodes.stop(), endpoints?.stop()]);
+  // They wait for what was asked, and an API server that does not answer keeps a request for half a minute.
   api.close();
+  await stopped;
 }
 
 const BAD_CONFIG = 2;
