@@ -4,6 +4,7 @@ import { Command } from 'commander';
 import { VERSION } from '../api/version.js';
 import { courtOptions, type CourtConfig } from '../services/agreementCourt/config.js';
 import { startCourt } from '../services/agreementCourt/start.js';
+import { endAsInit } from './endAsInit.js';
 import { runProgram } from './runProgram.js';
 
 const print = (line: string): void => void process.stdout.write(`${new Date().toISOString()} ${line}\n`);
@@ -15,6 +16,7 @@ start.action(async (config: CourtConfig) => {
   for (const signal of ['SIGTERM', 'SIGINT'] as const) process.once(signal, () => void stop().then(() => process.exit(0)));
 });
 
+endAsInit();
 await runProgram(program, (error) => ({
   exitCode: (error as { code?: string }).code === 'BadRequest' ? 2 : 1,
   line: (error as Error).message.replaceAll('\n', ' '),

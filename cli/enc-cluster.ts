@@ -1,6 +1,7 @@
 #!/usr/bin/env node
 // enc-cluster: the programs that run beside a cluster, by one name.
 import { VERSION } from '../api/version.js';
+import { endAsInit } from './endAsInit.js';
 import './restingMemory.js';
 
 const PROGRAMS: Readonly<Record<string, () => Promise<unknown>>> = {
@@ -13,6 +14,7 @@ const PROGRAMS: Readonly<Record<string, () => Promise<unknown>>> = {
 };
 const USAGE = `usage: enc-cluster ${Object.keys(PROGRAMS).join('|')} …; enc-cluster agent --help tells its flags`;
 
+endAsInit();
 const [name = ''] = process.argv.splice(2, 1);
 const program = Object.hasOwn(PROGRAMS, name) ? PROGRAMS[name] : undefined;
 if (program) await program();

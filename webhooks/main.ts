@@ -1,8 +1,8 @@
 // The webhook server: wires chain, API server, certificate and HTTPS together.
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { CommanderError } from 'commander';
+import { drain } from '../api/drain.js';
 import { createHealthServer } from '../api/healthServer.js';
 import { listen } from '../api/listen.js';
 import { reasonOf } from '../api/reasonOf.js';
@@ -35,7 +35,8 @@ import { certificateFor, Upkeep } from './upkeep.js';
 const GATHER_MS = 40;
 /** Less than the API server waits for an answer: what hangs for longer would only keep a connection from the next request. */
 const LOOKUP_MS = 8_000;
-const LAST_ANSWERS_MS = 8_000;
+/** The API server keeps its connections to a replica that its Service names no more. */
+const LINGER_MS = 1_000;
 
 const badConfig = (message: string) => new ConfigError(message);
 
@@ -106,9 +107,7 @@ async function run(config: WebhookConfig): Promise<void> {
     stopping.abort();
     ready = false;
     logger.info('stopping');
-    const closed = new Promise((resolve) => server.close(resolve));
-    server.closeIdleConnections();
-    await Promise.race([closed, sleep(LAST_ANSWERS_MS)]);
+    await drain(server, { lingerMs: LINGER_MS });
     const stopped = Promise.all([upkeep.stop(), namespaces.stop(), persons.stop(), client.stop()]);
     // They wait for what was asked, and an API server that does not answer keeps a request for half a minute.
     api.close();

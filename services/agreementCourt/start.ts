@@ -1,6 +1,7 @@
 // Starts the court: a verifying client of the chain, its threshold compared with the ledger's, and the API.
 import { MICRO_PER_BPI as BPI } from '../../api/amounts.js';
 import { hostAndPort } from '../../api/listen.js';
+import { drain } from '../../api/drain.js';
 import { settlesWithin } from '../../api/settlesWithin.js';
 import { ChainError } from '../../chain/client/chainError.js';
 import { createChainClient } from '../../chain/client/chainClient.js';
@@ -52,10 +53,7 @@ export async function startCourt(config: CourtConfig, print: (line: string) => v
   const app = courtApplication(context, (error) => print(`error: ${(error as Error).stack ?? String(error)}`));
   const server = await serve(app, host, courtApiPort);
   const stop = async () => {
-    await new Promise((resolve) => {
-      server.close(resolve);
-      server.closeAllConnections();
-    });
+    await drain(server);
     await client.stop();
   };
   print(`agreement court of ${jurisdiction} on http://${hostAndPort({ host, port: courtApiPort })}`);

@@ -2,6 +2,7 @@
 // The traffic light: wires chain, decisions and HTTP together (the plan: traffic-light start).
 import { CommanderError } from 'commander';
 import winston from 'winston';
+import { drain } from '../../api/drain.js';
 import { limitServer } from '../../api/limitServer.js';
 import { http, KEEP_ALIVE_MS } from '../../api/http.js';
 import { listen } from '../../api/listen.js';
@@ -71,9 +72,7 @@ async function run(config: TrafficLightConfig): Promise<void> {
   const stop = async () => {
     if (stopping.signal.aborted) return;
     stopping.abort();
-    ready = false;
-    server.close();
-    server.closeIdleConnections();
+    await drain(server);
     await client.stop();
     process.exit(0);
   };
