@@ -364,9 +364,9 @@ describe('a rule that others change on the ledger', () => {
   }
   const awhile = () => new Promise((resolve) => setTimeout(resolve, 200));
 
-  it('takes its place back from a former one that was registered late', async () => {
+  it.each([['another', other.spec], ['the same', put.spec]])('takes its place back from a former one with %s text that was registered late', async (_, spec) => {
     const { says, send, puts, inForce } = await active();
-    send('rule.put', other);
+    send('rule.put', { ...other, spec });
     await vi.waitFor(() => expect(puts()).toEqual([put.uid, other.uid, put.uid]), 5_000);
     expect([inForce(), says().state]).toEqual([put.spec, 'Active']);
   });
@@ -393,8 +393,9 @@ describe('a rule that others change on the ledger', () => {
   it('is active in two clusters that have the same text, and is not put by turns', async () => {
     const { client, says, puts } = await active();
     const second = await clusterWithRule(client, { ...other, spec: put.spec });
+    await vi.waitFor(() => expect(puts()).toHaveLength(3), 5_000);
     await awhile();
-    expect([puts(), says().state, second().state]).toEqual([[put.uid, other.uid], 'Active', 'Active']);
+    expect([puts(), says().state, second().state]).toEqual([[put.uid, other.uid, put.uid], 'Active', 'Active']);
   });
 });
 

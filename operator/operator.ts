@@ -330,13 +330,14 @@ export class Operator {
     }
   }
 
-  /** A policy or rule whose spec the ledger has no more would go on saying that it is in force. */
+  /** A policy or rule that the ledger has no more would go on saying that it is in force. */
   #memberChanged({ object: named, details }: ReceiptPredicate): void {
     if (named?.kind !== 'BisoPolicy' && named?.kind !== 'TrafficRule') return;
     const kind = named.kind === 'BisoPolicy' ? 'bisoPolicies' : 'trafficRules';
     const object = this.#informers[kind].get(named.name);
     if (!object || object.metadata.deletionTimestamp !== undefined) return;
-    if (hashOfJson(object.spec) !== (details as { hash?: string } | null)?.hash) this.#controllers[kind].controller.queue.add(named.name);
+    const isItsOwn = named.uid === object.metadata.uid && hashOfJson(object.spec) === (details as { hash?: string } | null)?.hash;
+    if (!isItsOwn) this.#controllers[kind].controller.queue.add(named.name);
   }
 
   #transitioned(to: string, pod: Pod | undefined): void {

@@ -60,7 +60,7 @@ const nothing = (why: string): Step => ({ do: 'nothing', why });
 const controllerOf = ({ metadata }: Pod) => metadata.ownerReferences?.find(({ controller }) => controller);
 const isServing = (pod: Pod) => pod.metadata.deletionTimestamp === undefined && pod.status?.phase === 'Running' && isReady(pod);
 
-const isViolating = ({ remedy }: Judgement) => remedy !== 'none' && remedy !== 'report';
+export const isViolating = ({ remedy }: Judgement) => remedy !== 'none' && remedy !== 'report';
 
 const beforeOf = ({ metadata }: Pod): string[] => (metadata.annotations?.[BEFORE_ANNOTATION] ?? '').split(',');
 const sinceOf = ({ metadata }: Pod): number => Date.parse(metadata.annotations?.[SINCE_ANNOTATION] ?? '');

@@ -267,20 +267,40 @@ it('one pod of a ReplicaSet is moved at a time, though all are judged at once an
   expect(moved).toEqual(['a', 'c']);
 });
 
-it.each([
-  ['another NetworkPolicy would open the cut', { networkPoliciesOf: () => [{ metadata: { name: 'allow' }, spec: { podSelector: {}, ingress: [{}] } }] }],
-  ['a quota lets no NetworkPolicy be made', { cutOff: () => Promise.reject(new KubeError('Forbidden', 403, 'exceeded quota: none, limited: count/networkpolicies.networking.k8s.io=0')) }],
-])('the others of a ReplicaSet are not given five minutes anew when the first is gone, where %s', async (_, more) => {
-  const api = { get: async () => ({ metadata: { uid: 'rs' }, spec: { replicas: 2 } }), patch: vi.fn(), delete: vi.fn(async (_path: string) => undefined) };
-  const { pod, running, reconciler } = stand('app:1', taken, { client: { policySet: () => aPolicySet({ policies: [euOnly] }) }, regions: { of: async () => 'US' }, api, now: () => NOON, ...more });
-  const owner = { apiVersion: 'apps/v1', kind: 'ReplicaSet', name: 'shop', uid: 'rs' };
-  const put = (uid: string, metadata: object) => running.put({ ...pod, metadata: { ...pod.metadata, name: uid, uid, ...metadata } });
-  put('first', { labels: { [RUNTIME_LABELS.moving]: 'rs' }, annotations: { [SINCE_ANNOTATION]: new Date(NOON - MOVED_WITHIN_MS).toISOString() }, ownerReferences: [owner] });
-  put('second', { labels: { 'pod-template-hash': 'h' }, ownerReferences: [{ ...owner, controller: true }] });
-  await reconciler.reconcile('first');
-  running.remove('first');
-  await reconciler.reconcile('second');
-  expect([api.patch.mock.calls, api.delete.mock.calls.map(([path]) => path.split('/').at(-1))]).toEqual([[], ['first', 'second']]);
+describe('when the first pod of a ReplicaSet goes at the end of a move that came to nothing', () => {
+  const opened = { networkPoliciesOf: () => [{ metadata: { name: 'allow' }, spec: { podSelector: {}, ingress: [{}] } }] };
+  function stalled(more: object) {
+    const api = { get: async () => ({ metadata: { uid: 'rs' }, spec: { replicas: 2 } }), patch: vi.fn(async () => undefined), delete: async () => undefined };
+    let region = 'US';
+    const { pod, running, reconciler } = stand('app:1', taken, { client: { policySet: () => aPolicySet({ policies: [euOnly] }) }, regions: { of: async () => region }, api, now: () => NOON, ...more });
+    const owner = { apiVersion: 'apps/v1', kind: 'ReplicaSet', name: 'shop', uid: 'rs' };
+    const put = (uid: string, metadata: object) => running.put({ ...pod, metadata: { ...pod.metadata, name: uid, uid, ...metadata } });
+    put('first', { labels: { [RUNTIME_LABELS.moving]: 'rs' }, annotations: { [SINCE_ANNOTATION]: new Date(NOON - MOVED_WITHIN_MS).toISOString() }, ownerReferences: [owner] });
+    put('second', { labels: { 'pod-template-hash': 'h' }, ownerReferences: [{ ...owner, controller: true }] });
+    /** What is done with each of these pods, judged in that region. */
+    return async (...passes: (readonly [uid: string, region: string])[]) => {
+      const done: (string | undefined)[] = [];
+      for (const [uid, now] of passes) {
+        region = now;
+        await reconciler.reconcile(uid);
+        done.push(running.judged(uid)?.action?.did);
+        if (done.at(-1) === 'Stopped') running.remove(uid);
+      }
+      return done;
+    };
+  }
+
+  it.each([
+    ['another NetworkPolicy would open the cut', opened],
+    ['a quota lets no NetworkPolicy be made', { cutOff: () => Promise.reject(new KubeError('Forbidden', 403, 'exceeded quota: none, limited: count/networkpolicies.networking.k8s.io=0')) }],
+  ])('the others are not given five minutes anew, where %s', async (_, more) => {
+    expect(await stalled(more)(['first', 'US'], ['second', 'US'])).toEqual(['Stopped', 'Stopped']);
+  });
+
+  it('one that was allowed then, or since, has its own when it has to go', async () => {
+    expect(await stalled(opened)(['second', 'EU'], ['first', 'US'], ['second', 'US'])).toEqual([undefined, 'Stopped', 'MigrationStarted']);
+    expect(await stalled(opened)(['first', 'US'], ['second', 'EU'], ['second', 'US'])).toEqual(['Stopped', undefined, 'MigrationStarted']);
+  });
 });
 
 describe('while the watch of pods lags', () => {

@@ -23,7 +23,7 @@ import { deletePod, removePod } from '../scheduler/deletePod.js';
 import type { AdmissionBook } from './admissionBook.js';
 import type { ClusterDns } from './clusterDns.js';
 import { changedSince } from './changedSince.js';
-import { decide, MOVED_WITHIN_MS, STOP_WITHIN_S, TEMPLATE_HASHES, type Seen, type Step } from './decide.js';
+import { decide, isViolating, MOVED_WITHIN_MS, STOP_WITHIN_S, TEMPLATE_HASHES, type Seen, type Step } from './decide.js';
 import { asksForNode, judge, type Judgement, type RunningPod } from './judge.js';
 import { movedFrom, type MovedFrom } from './movedFrom.js';
 import { namespaceNow } from './namespaceNow.js';
@@ -160,8 +160,17 @@ export class EnforcementReconciler implements Reconciler {
       },
     };
     const step = decide(seen);
-    if ('overdue' in step) for (const uid of step.overdue ?? []) this.#overdue.set(uid, true);
+    this.#noteOverdue(pod, judgement, step);
     return this.#taken.get(pod.metadata.uid) === stepOn(pod, step) ? { do: 'nothing', why: 'the watch has yet to tell of what was done to it' } : this.#inTurn(pod, step);
+  }
+
+  /** One that may stay has its own five minutes when it has to go later. */
+  #noteOverdue({ metadata }: Pod, judgement: Judgement, step: Step): void {
+    if (!isViolating(judgement)) this.#overdue.delete(metadata.uid);
+    for (const uid of ('overdue' in step && step.overdue) || []) {
+      const last = this.sources.running.judged(uid)?.judgement;
+      if (!last || isViolating(last)) this.#overdue.set(uid, true);
+    }
   }
 
   #inTurn(pod: Pod, step: Step): Step {

@@ -7,7 +7,7 @@ import { isInSync, planRegistration, registrationConditions } from '../reconcile
 import type { StatusPart } from '../reconcile/resourceReconciler.js';
 import type { SeenPolicyObject } from './gather.js';
 
-function transactions({ object, member }: SeenPolicyObject): { put: TransactionStep; remove: TransactionStep } {
+function transactions({ object, member, yields }: SeenPolicyObject): { put: TransactionStep; remove: TransactionStep } {
   const { name, uid = '' } = object.metadata;
   const version = { name, uid, generation: ledgerGeneration(object.metadata) };
   switch (object.kind) {
@@ -17,20 +17,20 @@ function transactions({ object, member }: SeenPolicyObject): { put: TransactionS
       return { put: transaction('rule.put', { ...version, spec: object.spec }), remove: transaction('rule.remove', { name, uid }) };
     case 'PolicyException':
       // Also that of an object which went while no operator ran, and whose approvals nobody has any more to take its place.
-      return { put: transaction('exception.put', { ...version, spec: object.spec }), remove: transaction('exception.remove', { name, uid: member?.uid ?? uid }) };
+      return { put: transaction('exception.put', { ...version, spec: object.spec }), remove: transaction('exception.remove', { name, uid: member && !yields ? member.uid : uid }) };
   }
 }
 
 /** A vote changes the text on the ledger, and not the generation; what it has put is of any object that has its text, and so is what another insists on. */
-function onLedgerOf({ object, hash, member, isOfVote, isBack, refused }: SeenPolicyObject): SeenPolicyObject['member'] {
+function onLedgerOf({ object, hash, member, isOfVote, yields, refused }: SeenPolicyObject): SeenPolicyObject['member'] {
   const { uid = '', deletionTimestamp } = object.metadata;
   const generation = ledgerGeneration(object.metadata);
-  if (member?.hash === hash) return isOfVote || isBack ? { ...member, uid, generation } : member;
+  if (member?.hash === hash) return isOfVote || yields ? { ...member, uid, generation } : member;
   return isInSync(object, member) || (deletionTimestamp !== undefined && refused?.code === 'GovernedByVote') ? undefined : member;
 }
 
-function refusedOf({ object: { kind, metadata }, hash, member, isBack, policyHeight, refused }: SeenPolicyObject): SeenPolicyObject['refused'] {
-  if (!isBack || member?.hash === hash) return refused;
+function refusedOf({ object: { kind, metadata }, hash, member, yields, policyHeight, refused }: SeenPolicyObject): SeenPolicyObject['refused'] {
+  if (!yields || member?.hash === hash || metadata.deletionTimestamp !== undefined) return refused;
   const cure = "If that is of another cluster on this chain, rename one of them; if not, restart the operator, and see whether its key is abused (docs/operations/lost-keys.md)";
   return { generation: ledgerGeneration(metadata), policyHeight, code: 'NameTaken', reason: `another ${kind} ${metadata.name}, with uid ${member?.uid} and another spec, was put in force again in place of this one. ${cure}` };
 }

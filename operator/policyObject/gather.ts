@@ -18,7 +18,7 @@ export interface SeenPolicyObject<R extends PolicyObject = PolicyObject> {
   /** The member is not of this object, and a vote has put it. */
   isOfVote?: boolean;
   /** The member is of another object, and has been put again since this one took its place. */
-  isBack?: boolean;
+  yields?: boolean;
   policyHeight: number;
   /** The ledger refused this generation and would do so again. */
   refused: Refused | undefined;

@@ -13,7 +13,7 @@ export function policyObjectKind<R extends PolicyObject>(
     kind,
     async gather(object, refused, minHeight) {
       const seen = await gather(sources, object, refused, minHeight);
-      return { ...seen, isBack: rivals.isBack(seen) };
+      return { ...seen, yields: rivals.yields(seen) };
     },
     applied: (object, outcome) => rivals.applied(object, outcome),
     plan: (seen) => plan(seen as SeenPolicyObject),
