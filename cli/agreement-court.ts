@@ -2,10 +2,13 @@
 // The program of the Agreement Court: agreement-court start, with the flags of the plan.
 import { Command } from 'commander';
 import { VERSION } from '../api/version.js';
-import { courtOptions, type CourtConfig } from '../services/agreementCourt/config.js';
-import { startCourt } from '../services/agreementCourt/start.js';
+import type { CourtConfig } from '../services/agreementCourt/config.js';
 import { endAsInit } from './endAsInit.js';
 import { runProgram } from './runProgram.js';
+
+endAsInit();
+const { courtOptions } = await import('../services/agreementCourt/config.js');
+const { startCourt } = await import('../services/agreementCourt/start.js');
 
 const print = (line: string): void => void process.stdout.write(`${new Date().toISOString()} ${line}\n`);
 
@@ -16,7 +19,6 @@ start.action(async (config: CourtConfig) => {
   for (const signal of ['SIGTERM', 'SIGINT'] as const) process.once(signal, () => void stop().then(() => process.exit(0)));
 });
 
-endAsInit();
 await runProgram(program, (error) => ({
   exitCode: (error as { code?: string }).code === 'BadRequest' ? 2 : 1,
   line: (error as Error).message.replaceAll('\n', ' '),

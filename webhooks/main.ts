@@ -120,6 +120,7 @@ async function run(config: WebhookConfig): Promise<void> {
   setInterval(() => void missed.look(), LOOK_EVERY_MS);
   // What is not registered is not asked, so it is not ready either.
   await upkeep.begin(stopping.signal);
+  if (stopping.signal.aborted) return;
   ready = true;
   logger.info('ready', { port: config.port, metricsPort: config.metricsPort, registered: config.register ?? config.registerService ?? 'no', chainId: client.chainId });
 }

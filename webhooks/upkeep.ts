@@ -70,13 +70,14 @@ export class Upkeep {
     this.#configurations = watchConfigurations(api, () => this.#watched, (tampering) => this.#putRight(tampering), logger, metrics);
   }
 
-  /** Resolves when everything is registered; looks after it from then on. */
+  /** Resolves when everything is registered, or it is to stop; looks after it from then on. */
   async begin(stopping: AbortSignal): Promise<void> {
     const { config, context, logger } = this.parts;
     const authority = config.tls?.authority;
     // Some issuers of cert-manager write none.
     if (authority !== undefined && !existsSync(authority)) logger.warn(`--tls-ca ${authority} is not there; the certificate stands for its authority until it is`);
     while (!stopping.aborted && !(await this.#look())) await sleep(START_AGAIN_MS);
+    if (stopping.aborted) return;
     this.#isKeptUp = true;
     this.#configurations.start();
     const policies = () => JSON.stringify(identityPolicies(context.client.policySet()));

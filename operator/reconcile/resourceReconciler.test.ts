@@ -48,6 +48,16 @@ it('does not speak of another one of its name that was made since', async () => 
   expect(puts()).toBe(2);
 });
 
+it('is removed once, though the watch has it still; and is sent again when a backup brings it back', async () => {
+  const { object, reconciler, send } = stand();
+  object.metadata.deletionTimestamp = 'now';
+  await reconciler.reconcile('p');
+  await reconciler.reconcile('p');
+  delete object.metadata.deletionTimestamp;
+  await reconciler.reconcile('p');
+  expect(send.mock.calls.map(([type]) => type)).toEqual(['policy.remove', 'reconcile.report', 'policy.put', 'reconcile.report']);
+});
+
 it('is stalled while the API server refuses its generation, and no longer once a pass has ended', async () => {
   const { object, reconciler } = stand();
   const types = () => object.status?.conditions?.filter(({ status }) => status === 'True').map(({ type }) => type);

@@ -58,8 +58,6 @@ interface Memory {
   /** Of the last pass, while that has not written its status. */
   urgent?: Urgent | undefined;
   lastApplied?: ChildVersion;
-  /** Its release has a receipt: only the finalizer is left. */
-  isReleased?: true;
 }
 
 interface Pass {
@@ -84,6 +82,8 @@ const isReadyAt = (generation: number | undefined, { observedGeneration, conditi
 
 export class ResourceReconciler<R extends Resource, Seen> implements Reconciler {
   readonly #memory = boundedCache<Memory>(20_000);
+  /** Uids of those whose release has a receipt: only the finalizer is left, or a copy that the watch has yet to take away. */
+  readonly #released = boundedCache<true>(5_000);
   readonly #writer: StatusWriter;
   readonly #resource;
 
@@ -122,6 +122,8 @@ export class ResourceReconciler<R extends Resource, Seen> implements Reconciler 
       return { quiet: 'the object is gone' };
     }
     const generation = object.metadata.generation ?? 0;
+    // A restored etcd brings it back with its uid.
+    if (object.metadata.deletionTimestamp === undefined) this.#released.delete(object.metadata.uid ?? '');
     const memory = this.#memoryOf(object);
     memory.tried = generation;
     memory.urgent = undefined;
@@ -147,20 +149,21 @@ export class ResourceReconciler<R extends Resource, Seen> implements Reconciler 
   }
 
   async #act(key: string, object: R, plan: Plan, { policyHeight, isNew, page }: Pass): Promise<{ outcome: Outcome; receipt?: ReceiptReference }> {
-    // Its removal would have another receipt at each try.
-    const steps = this.#memoryOf(object).isReleased ? plan.steps.filter((step) => step.do !== 'transaction') : plan.steps;
+    const { uid = '' } = object.metadata;
+    // Its removal would have another receipt at each try, and that of an exception would take another's with it.
+    const isReleased = this.#released.get(uid) === true;
+    const steps = isReleased ? plan.steps.filter((step) => step.do !== 'transaction') : plan.steps;
     const outcome = await carryOut(
       { ...this.hands, lastApplied: this.#memoryOf(object).lastApplied, beforeChild: (step) => page.write(childDeed(object, step)) },
       this.#resource,
       object,
       steps,
       async ({ actions }) => {
-        const memory = this.#memoryOf(object);
-        if (!memory.isReleased) await this.#report(object, 'applied', 'released', { actions, page });
-        memory.isReleased = true;
+        if (!isReleased) await this.#report(object, 'applied', 'released', { actions, page });
+        this.#released.set(uid, true);
       },
     );
-    for (const { metadata: { uid, generation } } of outcome.applied) this.#memoryOf(object).lastApplied = { uid, generation };
+    for (const { metadata } of outcome.applied) this.#memoryOf(object).lastApplied = { uid: metadata.uid, generation: metadata.generation };
     this.kind.applied?.(object, outcome);
     if (outcome.released) return { outcome };
     this.#remember(key, object, policyHeight, outcome);
