@@ -338,21 +338,26 @@ it('hears that a node is back, also while it lists the nodes and the blocks of b
   await operator.stop();
 });
 
+/** Starts the operator of a cluster that has this rule. Resolves, once there is one, with what tells its latest status. */
+async function statusOfRule(client: MemoryChain, { name, uid, spec }: Payloads['rule.put']) {
+  const rule = { ...sample('TrafficRule'), metadata: { name, uid, generation: 1, resourceVersion: '1', finalizers: [FINALIZER] }, spec };
+  let status: TrafficRule['status'];
+  const api = clusterOf({ [RESOURCES.TrafficRule.collection]: rule }, (path, object) => (status = path.includes('trafficrules') ? (object as TrafficRule).status : status));
+  const [logger, metrics] = [silentLogger(), createMetrics()];
+  const operator = new Operator({ api, client, genesis: client.ledger.genesis, logger, metrics, informers: createInformers(api, logger, metrics), books: new PodBooks(client, logger), identity: uid });
+  onTestFinished(() => operator.stop());
+  await operator.start();
+  await vi.waitFor(() => expect(status).toBeDefined(), 5_000);
+  return () => status!;
+}
+
 describe('a rule that others change on the ledger', () => {
   const put = rulePut();
   const other = { ...put, uid: 'another', spec: { ...put.spec, priority: 7 } };
 
-  /** The operator of a cluster that has this rule, once that is active. */
-  async function clusterWithRule(client: MemoryChain, { name, uid, spec }: Payloads['rule.put']) {
-    const rule = { ...sample('TrafficRule'), metadata: { name, uid, generation: 1, resourceVersion: '1', finalizers: [FINALIZER] }, spec };
-    let status: TrafficRule['status'];
-    const api = clusterOf({ [RESOURCES.TrafficRule.collection]: rule }, (path, object) => (status = path.includes('trafficrules') ? (object as TrafficRule).status : status));
-    const [logger, metrics] = [silentLogger(), createMetrics()];
-    const operator = new Operator({ api, client, genesis: client.ledger.genesis, logger, metrics, informers: createInformers(api, logger, metrics), books: new PodBooks(client, logger), identity: uid });
-    onTestFinished(() => operator.stop());
-    await operator.start();
-    await vi.waitFor(() => expect(status).toBeDefined(), 5_000);
-    return () => ({ state: status?.state, accepted: status?.conditions?.find(({ type }) => type === 'Accepted')?.reason });
+  async function clusterWithRule(client: MemoryChain, rule: Payloads['rule.put']) {
+    const status = await statusOfRule(client, rule);
+    return () => ({ state: status().state, accepted: status().conditions?.find(({ type }) => type === 'Accepted')?.reason });
   }
   async function active() {
     const client = new MemoryChain(new TestChain(testGenesis({ protocol: 2 })));
@@ -411,18 +416,12 @@ describe('after a vote', () => {
     ledger.run('operator', 'rule.put', put);
     ledger.vote(ledger.propose({ kind: 'PolicyChange', changes: [change] }).transactionId, [0, 1, 2]);
     ledger.pass(7 * DAY);
-    const rule = { ...sample('TrafficRule'), metadata: { name: NAME, uid: put.uid, generation: 1, resourceVersion: '1', finalizers: [FINALIZER] }, spec: put.spec };
-    let status: TrafficRule['status'];
-    const api = clusterOf({ [RESOURCES.TrafficRule.collection]: rule }, (path, object) => (status = path.includes('trafficrules') ? (object as TrafficRule).status : status));
-    const [logger, metrics] = [silentLogger(), createMetrics()];
-    const operator = new Operator({ api, client, genesis: ledger.genesis, logger, metrics, informers: createInformers(api, logger, metrics), books: new PodBooks(client, logger), identity: 'one' });
-    await operator.start();
-    await vi.waitFor(() => expect(status?.state).toBe('Active'), 5_000);
+    const status = await statusOfRule(client, put);
+    await vi.waitFor(() => expect(status().state).toBe('Active'), 5_000);
     vi.spyOn(ledger, 'nextTime', 'get').mockReturnValueOnce(ledger.header.timestamp + 3 * DAY);
     client.commit([]);
-    await vi.waitFor(() => expect(status?.state).toBe('Refused'), 5_000);
-    await operator.stop();
-    return { ledger, inForce: client.policySet().rules.find(({ name }) => name === NAME)?.spec, message: status!.conditions!.find(({ type }) => type === 'Ready')!.message };
+    await vi.waitFor(() => expect(status().state).toBe('Refused'), 5_000);
+    return { ledger, inForce: client.policySet().rules.find(({ name }) => name === NAME)?.spec, message: status().conditions!.find(({ type }) => type === 'Ready')!.message };
   }
 
   it('does not put a rule again that it removed, and lets its object go', async () => {

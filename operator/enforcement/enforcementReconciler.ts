@@ -218,7 +218,7 @@ export class EnforcementReconciler implements Reconciler {
     const before = this.sources.running.judged(pod.metadata.uid);
     if (step.do === 'nothing' || step.do === 'mark') {
       if (step.do === 'mark') await this.#patch(pod, { labels: { [RUNTIME_LABELS.region]: step.region } });
-      const action = judgement.remedy === 'none' || judgement.remedy === 'report' ? undefined : before?.action;
+      const action = isViolating(judgement) ? before?.action : undefined;
       this.#show(pod, { judgement, ...(action ? { action } : {}) });
       return step.do === 'mark' ? { quiet: 'its region is marked' } : { quiet: step.why, ...(step.againMs === undefined ? {} : { againMs: step.againMs }) };
     }
