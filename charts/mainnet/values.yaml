@@ -218,7 +218,7 @@ test:
     limits: { memory: 512Mi }
 
 crds:
-  # Installed and upgraded with the chart; that of PolicyReports only where nobody else defined it, and it always stays.
+  # Installed and upgraded with the chart; those of PolicyReports and ClusterPolicyReports only where nobody else defined them, and they always stay.
   install: true
   # true: they, and all resources of these kinds, stay when the chart is uninstalled. false: they go, with all those resources.
   keep: true

@@ -9,7 +9,7 @@ type Result = 'pass' | 'fail' | 'warn' | 'error' | 'skip';
 export interface PolicyReport extends KubeObject {
   scope: { apiVersion: string; kind: string; namespace: string; name: string; uid: string };
   summary: Record<Result, number>;
-  results: { policy: string; rule: string; result: Result; source: string; message: string; category?: string; properties?: Record<string, string> }[];
+  results: { policy: string; rule: string; result: Result; source: string; message: string; category?: string; properties?: Record<string, string>; timestamp?: { seconds: number; nanos: number } }[];
 }
 
 export interface Judged {
@@ -95,4 +95,10 @@ export function policyReport(subject: Subject, judged: readonly Judged[]): Polic
     summary: { pass: count('pass'), fail: count('fail'), warn: count('warn'), error: count('error'), skip: count('skip') },
     results: all.slice(0, MAX_RESULTS),
   };
+}
+
+/** Failures and warnings get this time, ms since the epoch. The others have none, so that a new leader writes nothing to etcd where all is well. */
+export function dated(report: PolicyReport, time: number): PolicyReport {
+  const timestamp = { seconds: Math.floor(time / 1_000), nanos: 0 };
+  return { ...report, results: report.results.map((one) => (one.result === 'fail' || one.result === 'warn' ? { ...one, timestamp } : one)) };
 }

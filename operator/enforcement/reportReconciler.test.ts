@@ -62,6 +62,20 @@ it('is written again every ten minutes while it has failures, for somebody may h
   expect(failures()).toEqual([2, 2, 0]);
 });
 
+it('dates its failures by when it last changed, not by when it was written again', async () => {
+  vi.useFakeTimers({ now: NOON, toFake: ['Date', 'performance'] });
+  onTestFinished(() => void vi.useRealTimers());
+  const { reconciler, running, written } = violating();
+  await reconciler.reconcile(KEY);
+  vi.advanceTimersByTime(600_000);
+  await reconciler.reconcile(KEY);
+  running.setJudged('p', { ...running.judged('p')!, action: { did: 'Cut' } });
+  await reconciler.reconcile(KEY);
+  const dates = written.map(({ results }) => results.filter(({ result }) => result === 'fail').map(({ timestamp }) => timestamp!.seconds - NOON / 1_000));
+  expect(dates).toEqual([[0, 0], [0, 0], [600, 600]]);
+  expect(written.flatMap(({ results }) => results).filter(({ result, timestamp }) => result === 'pass' && timestamp)).toEqual([]);
+});
+
 it('is made anew, as its pods’, when a Workload is being deleted whose pods have something to report', async () => {
   const { reconciler, written, workload } = violating();
   await reconciler.reconcile(KEY);

@@ -12,7 +12,7 @@ import { keyOf, RESOURCES, type KubeObject, type Pod } from '../../kube/kubeObje
 import { pagesOf } from '../../kube/pagesOf.js';
 import { serverSideApply } from '../../kube/serverSideApply.js';
 import { MANAGED_SELECTOR } from './networkPolicies.js';
-import { policyReport, type Judged, type PolicyReport, type Subject } from './policyReport.js';
+import { dated, policyReport, type Judged, type PolicyReport, type Subject } from './policyReport.js';
 import type { RunningPods } from './runningPods.js';
 import { subjectOf } from './subjectKey.js';
 
@@ -41,7 +41,8 @@ export class ReportReconciler implements Reconciler {
   readonly name = 'PolicyReport';
   /** Whole seconds, as objects' times are. */
   readonly #began = Math.floor(Date.now() / 1_000) * 1_000;
-  readonly #written = new Map<string, { hash: string; subject: Subject; holdsUntil: number }>();
+  /** `since`: when it first had that hash, ms since the epoch. */
+  readonly #written = new Map<string, { hash: string; since: number; subject: Subject; holdsUntil: number }>();
   /** Those but Workloads of which there is nothing to report, and no report. */
   readonly #without = new Set<string>();
   readonly #doubted = boundedCache<true>(10_000, { ttl: LATE_MS });
@@ -65,7 +66,8 @@ export class ReportReconciler implements Reconciler {
     const hash = hashOfJson([report, endingOwners(subject, pods)]);
     const holdsMs = this.#holdsMs(key, hash);
     if (holdsMs > 0) return { quiet: 'the report says so already', ...again(holdsMs) };
-    if (await this.#write(report, isClean).catch((error: unknown) => this.#failed(key, subject, error))) return this.#wrote(key, subject, hash, report);
+    const since = this.#since(key, hash);
+    if (await this.#write(dated(report, since), isClean).catch((error: unknown) => this.#failed(key, subject, error))) return this.#wrote(key, { subject, hash, since }, report);
     if (isClean) this.#without.add(key);
     return { quiet: isClean ? NO_REPORT : 'PolicyReports are not defined here: apply config/crds' };
   }
@@ -76,17 +78,22 @@ export class ReportReconciler implements Reconciler {
     return written?.hash === hash ? written.holdsUntil - performance.now() : 0;
   }
 
-  #wrote(key: string, subject: Subject, hash: string, { summary }: PolicyReport): PassResult {
+  #since(key: string, hash: string): number {
+    const written = this.#written.get(key);
+    return written?.hash === hash ? written.since : Date.now();
+  }
+
+  #wrote(key: string, { subject, hash, since }: { subject: Subject; hash: string; since: number }, { summary }: PolicyReport): PassResult {
     const mayBeOvertaken = this.#doubted.has(key);
     const holdsMs = summary.fail + summary.warn > 0 ? REWRITE_MS : Infinity;
-    this.#written.set(key, { hash: mayBeOvertaken ? '' : hash, subject, holdsUntil: performance.now() + holdsMs });
+    this.#written.set(key, { hash: mayBeOvertaken ? '' : hash, since, subject, holdsUntil: performance.now() + holdsMs });
     return { quiet: 'the report was written', ...again(mayBeOvertaken ? LATE_MS : holdsMs) };
   }
 
   /** It may have been written all the same, or may yet. */
   #failed(key: string, subject: Subject, error: unknown): never {
     if (isDeclined(error)) throw error;
-    this.#written.set(key, { hash: '', subject, holdsUntil: 0 });
+    this.#written.set(key, { hash: '', since: 0, subject, holdsUntil: 0 });
     this.#doubted.set(key, true);
     throw error;
   }
