@@ -68,6 +68,28 @@ spec:
                   default: 1
                   minimum: 0
                   maximum: 10000
+                strategy:
+                  title: RolloutStrategy
+                  description: How the pods of a Deployment are replaced when the template changes, as in a Deployment's own spec.
+                  type: object
+                  properties:
+                    type:
+                      description: Recreate ends all old pods before it makes new ones.
+                      type: string
+                      default: RollingUpdate
+                      enum: [RollingUpdate, Recreate]
+                    rollingUpdate:
+                      description: How many pods there may be above replicas, and how many fewer may be available.
+                      type: object
+                      properties:
+                        maxSurge: &pods
+                          title: PodCount
+                          description: A number of pods, or a percentage of replicas; 25% when absent.
+                          x-kubernetes-int-or-string: true
+                          minimum: 0
+                          maximum: 10000
+                          pattern: ^(100|[1-9]?[0-9])%$
+                        maxUnavailable: *pods
                 template:
                   title: PodTemplate
                   description: A PodTemplateSpec; labels, annotations and scheduler name are completed by the operator.

@@ -5,7 +5,7 @@ import { compile, type JSONSchema } from 'json-schema-to-typescript';
 import { format } from 'prettier';
 import { parse } from 'yaml';
 
-type Schema = JSONSchema & { properties?: Record<string, Schema>; items?: Schema; 'x-kubernetes-preserve-unknown-fields'?: boolean };
+type Schema = JSONSchema & { properties?: Record<string, Schema>; items?: Schema; 'x-kubernetes-preserve-unknown-fields'?: boolean; 'x-kubernetes-int-or-string'?: boolean };
 interface Definition {
   spec: {
     group: string;
@@ -32,6 +32,7 @@ function toJsonSchema(schema: Schema, extensions: 'defaults-required' | 'as-writ
   const plain = mapParts(schema, (part) => toJsonSchema(part, extensions));
   const open = schema['x-kubernetes-preserve-unknown-fields'] === true;
   for (const key of Object.keys(plain)) if (key.startsWith('x-kubernetes-')) delete plain[key];
+  if (schema['x-kubernetes-int-or-string']) plain.type = ['integer', 'string'];
   if (plain.format === 'int32' || plain.format === 'int64') delete plain.format;
   if (plain.type === 'object' && plain.additionalProperties === undefined) plain.additionalProperties = open;
   if (extensions === 'defaults-required' && plain.properties) {

@@ -529,6 +529,17 @@ const TrafficObligation: SpecSchema = {
   additionalProperties: false,
 };
 
+const PodCount: SpecSchema = { minimum: 0, maximum: 10000, pattern: '^(100|[1-9]?[0-9])%$', type: ['integer', 'string'] };
+
+const RolloutStrategy: SpecSchema = {
+  type: 'object',
+  properties: {
+    type: { type: 'string', default: 'RollingUpdate', enum: ['RollingUpdate', 'Recreate'] },
+    rollingUpdate: { type: 'object', properties: { maxSurge: PodCount, maxUnavailable: PodCount }, additionalProperties: false },
+  },
+  additionalProperties: false,
+};
+
 const PodTemplateMetadata: SpecSchema = {
   type: 'object',
   properties: {
@@ -717,6 +728,7 @@ export const specSchemas: Readonly<Record<Kind, SpecSchema>> = {
       clusterRef: { type: 'string', maxLength: 253, pattern: '^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$' },
       kind: { type: 'string', enum: ['Deployment', 'Job'] },
       replicas: { type: 'integer', default: 1, minimum: 0, maximum: 10000 },
+      strategy: RolloutStrategy,
       template: PodTemplate,
       dataClassification: Classification,
       dataRegion: Region,

@@ -19,6 +19,8 @@ export interface WorkloadSpec {
   kind: 'Deployment' | 'Job';
   /** Pods of a Deployment, or completions (all in parallel) of a Job. */
   replicas: number;
+  /** How the pods of a Deployment are replaced when the template changes, as in a Deployment's own spec. */
+  strategy?: RolloutStrategy;
   /** A PodTemplateSpec; labels, annotations and scheduler name are completed by the operator. */
   template: PodTemplate;
   /** Class of data, from the least to the most sensitive. */
@@ -56,6 +58,20 @@ export interface WorkloadStatus {
   /** The newest receipt about this object. */
   latestReceipt?: ReceiptReference;
   conditions?: Condition[];
+}
+
+export type PodCount = number | string;
+
+export interface RolloutStrategy {
+  /** Recreate ends all old pods before it makes new ones. */
+  type: 'RollingUpdate' | 'Recreate';
+  /** How many pods there may be above replicas, and how many fewer may be available. */
+  rollingUpdate?: {
+    /** A number of pods, or a percentage of replicas; 25% when absent. */
+    maxSurge?: PodCount;
+    /** A number of pods, or a percentage of replicas; 25% when absent. */
+    maxUnavailable?: PodCount;
+  };
 }
 
 export interface PodTemplateMetadata {

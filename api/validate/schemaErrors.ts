@@ -32,13 +32,14 @@ const IN_WORDS: Readonly<Record<string, string>> = {
   '^[0-9]{1,9}(\\.[0-9]{1,6})? BPI$': 'write it as 10 BPI or 0.5 BPI',
   '^[A-Z][A-Z0-9-]{1,31}$': 'write it as GDPR or PCI-DSS',
   '^([01][0-9]|2[0-3]):[0-5][0-9]$': 'write it as 08:30, which is in UTC',
+  '^(100|[1-9]?[0-9])%$': 'write it as 2, without quotes, or as 25%',
 };
 function patternCure(pattern: string): string {
   const digits = HEX_DIGITS.exec(pattern)?.[1];
   return digits === undefined ? (IN_WORDS[pattern] ?? `write it as ${pattern}`) : `give ${digits} hex digits, in lower case`;
 }
 
-const TYPES: Readonly<Record<string, string>> = { array: 'a list, as [a, b]', boolean: 'true or false', integer: 'a whole number', object: 'a map', string: 'a text; put numbers, true and false into quotes' };
+const TYPES: Readonly<Record<string, string>> = { array: 'a list, as [a, b]', boolean: 'true or false', integer: 'a whole number', 'integer,string': 'a whole number or a percentage', object: 'a map', string: 'a text; put numbers, true and false into quotes' };
 
 const CURES: Readonly<Record<string, (error: ErrorObject) => string>> = {
   required: ({ params }) => `add ${String(params.missingProperty)}`,

@@ -39,6 +39,19 @@ function podErrors({ template, kind }: WorkloadSpec): FieldError[] {
   return errors;
 }
 
+/** The API server would refuse the Deployment; or the first new pods of a group would wait for the others, which wait for them to be ready. */
+function strategyErrors({ strategy, kind, template }: WorkloadSpec): FieldError[] {
+  if (!strategy) return [];
+  if (kind === 'Job') return [{ path: 'spec.strategy', value: strategy, message: 'does not go with kind Job', cure: 'leave it out' }];
+  const { type, rollingUpdate } = strategy;
+  if (!rollingUpdate) return [];
+  const fault = (message: string, cure: string) => [{ path: 'spec.strategy.rollingUpdate', value: rollingUpdate, message, cure }];
+  if (type === 'Recreate') return fault('does not go with type Recreate', 'leave it out');
+  if (template.metadata?.labels?.[LABELS.podGroup] !== undefined) return fault('does not go with a group of pods, which is replaced all at once', 'leave it out');
+  const isStuck = [rollingUpdate.maxSurge, rollingUpdate.maxUnavailable].every((pods) => pods === 0 || pods === '0%');
+  return isStuck ? fault('lets no pod come or go', 'give maxSurge or maxUnavailable more than 0') : [];
+}
+
 /** The template must not state data of another class or place than the Workload does. */
 function identityErrors({ template, dataClassification, dataRegion, operationType }: WorkloadSpec, name: string): FieldError[] {
   const stated: Record<string, string> = {
@@ -89,6 +102,7 @@ export function validateWorkload(object: Workload, old?: Workload): FieldError[]
   const { name } = object.metadata;
   const errors = [
     ...podErrors(spec),
+    ...strategyErrors(spec),
     ...repeatedKeys(`${TEMPLATE}.spec`, spec.template.spec),
     ...labelErrors(`${TEMPLATE}.metadata.labels`, spec.template.metadata?.labels),
     ...labelErrors(`${TEMPLATE}.spec.nodeSelector`, spec.template.spec.nodeSelector),

@@ -15,4 +15,6 @@ it('rolls a group out all at once, and leaves the strategy of other Deployments 
   expect(wantedChild(workload).spec).not.toHaveProperty('strategy');
   workload.spec.template.metadata = { labels: { 'enc.metanode.io/pod-group': 'train' } };
   expect(wantedChild(workload).spec).toMatchObject({ strategy: { rollingUpdate: { maxSurge: '100%' } } });
+  workload.spec.strategy = { type: 'Recreate' };
+  expect(wantedChild(workload).spec['strategy']).toEqual({ type: 'Recreate' });
 });

@@ -9,7 +9,7 @@ import { hashOfTemplate, podTemplate } from './podTemplate.js';
 const BACKOFF_LIMIT = 3;
 
 /** The first new pods of a group would wait for the others, which wait for them to be ready. */
-const ALL_AT_ONCE = { strategy: { type: 'RollingUpdate', rollingUpdate: { maxSurge: '100%' } } };
+const ALL_AT_ONCE = { type: 'RollingUpdate', rollingUpdate: { maxSurge: '100%' } };
 
 export const childResource = ({ spec }: Workload): ResourceType => RESOURCES[spec.kind];
 
@@ -19,6 +19,7 @@ export function wantedChild(workload: Workload): KubeObject & { spec: Record<str
   const { name, namespace, uid = '', generation = 0 } = workload.metadata;
   const { kind, replicas } = workload.spec;
   const template = podTemplate(workload);
+  const strategy = LABELS.podGroup in template.metadata.labels && workload.spec.strategy?.type !== 'Recreate' ? ALL_AT_ONCE : workload.spec.strategy;
   const mark = kind === 'Deployment' ? { [TEMPLATE_MARK]: hashOfTemplate(template).slice(0, 16) } : undefined;
   return {
     apiVersion: RESOURCES[kind].apiVersion,
@@ -32,7 +33,7 @@ export function wantedChild(workload: Workload): KubeObject & { spec: Record<str
     },
     spec:
       kind === 'Deployment'
-        ? { replicas, paused: false, selector: selectorOf(workload), template, ...(LABELS.podGroup in template.metadata.labels && ALL_AT_ONCE) }
+        ? { replicas, paused: false, selector: selectorOf(workload), template, ...(strategy && { strategy }) }
         : { parallelism: replicas, completions: replicas, backoffLimit: BACKOFF_LIMIT, template },
   };
 }

@@ -1,4 +1,4 @@
-// Puts a Deployment's template back whole, where an apply would merge it with what somebody else has written there.
+// Puts a Deployment's template or strategy back whole, where an apply would merge it with what somebody else has written there, or with a default.
 import { isDeepStrictEqual } from 'node:util';
 import { FIELD_MANAGER, TEMPLATE_MARK } from '../../api/labels.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
@@ -6,19 +6,19 @@ import { isKubeError } from '../../kube/kubeError.js';
 import { RESOURCES, type Deployment, type KubeObject } from '../../kube/kubeObject.js';
 
 interface Managed {
-  metadata: { managedFields?: { manager?: string; operation?: string; fieldsV1?: { 'f:spec'?: { 'f:template'?: object } } }[] };
+  metadata: { managedFields?: { manager?: string; operation?: string; fieldsV1?: { 'f:spec'?: Record<string, object> } }[] };
 }
 
 const isRolledBack = ({ metadata: { labels, annotations } }: KubeObject): boolean => labels?.[TEMPLATE_MARK] !== annotations?.[TEMPLATE_MARK];
 
 /** An apply has to follow, which makes its fields the operator's again. */
-export async function replaceTemplate(api: Pick<KubeApi, 'patch'>, wanted: KubeObject): Promise<void> {
+export async function replaceWhole(api: Pick<KubeApi, 'patch'>, wanted: KubeObject, field: 'template' | 'strategy'): Promise<void> {
   const { metadata: { name, namespace }, spec } = wanted as Deployment;
   const replace = (path: string, value: unknown) =>
     api.patch<Managed>(RESOURCES.Deployment.path(name, namespace), 'application/json-patch+json', [{ op: 'replace', path, value }], { fieldManager: FIELD_MANAGER, fieldValidation: 'Strict' });
-  const { managedFields = [] } = (await replace('/spec/template', spec['template'])).metadata;
+  const { managedFields = [] } = (await replace(`/spec/${field}`, spec[field])).metadata;
   // No apply takes out what another writer has too, and this very patch counts as one.
-  const kept = managedFields.filter(({ manager, operation, fieldsV1 }) => (manager === FIELD_MANAGER && operation === 'Apply') || !fieldsV1?.['f:spec']?.['f:template']);
+  const kept = managedFields.filter(({ manager, operation, fieldsV1 }) => (manager === FIELD_MANAGER && operation === 'Apply') || !fieldsV1?.['f:spec']?.[`f:${field}`]);
   await replace('/metadata/managedFields', kept);
 }
 
