@@ -65,6 +65,20 @@ describe('who serves a service', () => {
     await soon(() => expect(client.statements().map(({ operationType }) => operationType)).toContain('endpoint.remove'));
   });
 
+  it('is removed again, though the ledger took it only after it was read', async () => {
+    const [submit, reads] = [client.submit.bind(client), vi.spyOn(client, 'listState')];
+    const submits = vi.spyOn(client, 'submit').mockImplementationOnce(() => {
+      wanted = [];
+      reads.mockClear();
+      return Promise.reject(new Error('the chain stands still'));
+    });
+    wanted = [endpoint(1)];
+    start();
+    await soon(() => expect([submits.mock.calls.length, reads.mock.calls.length > 0]).toEqual([1, true]));
+    await (await submit(...submits.mock.calls[0]!)).finalised();
+    await soon(() => expect(client.statements().map(({ operationType }) => operationType)).toContain('endpoint.remove'));
+  });
+
   it('is signed, measured and shared calls with; who stops answering gets none', async () => {
     start();
     await soon(() => expect(served()).toEqual([url(1), url(2)]));

@@ -13,8 +13,8 @@ const EVERY_MS = 1_000;
 const AT_ONCE = 256;
 /** What the ledger refused is not sent again before. */
 const REFUSAL_STANDS_MS = 10_000;
-/** What got no answer while the chain stood still is executed later, and nobody tells. */
-const READ_EVERY_MS = 5 * 60_000;
+/** What got no answer, as while the chain stood still, is executed later, and nobody tells. So the ledger is read again, less and less often. */
+const READ_EVERY_MS = { least: 2_000, most: 5 * 60_000 };
 
 export interface EndpointSources extends Pick<EndpointFacts, 'isCommitted' | 'sign'> {
   chain: Pick<ChainWriter, 'send'>;
@@ -41,6 +41,8 @@ export class EndpointBeats {
   /** How each has answered last, or how the ledger has it. So it is told where there was no time to ask: one that is left out of a beat would lose its calls. */
   #micros: Answers = new Map();
   #readAt = performance.now();
+  /** When a change got no answer, or the last of the looks that failed after it. */
+  #doubtedAt = -Infinity;
   readonly #refused = boundedCache<true>(4_096, { ttl: REFUSAL_STANDS_MS });
   #stopped = false;
   #looking = false;
@@ -73,6 +75,7 @@ export class EndpointBeats {
     this.#looking = true;
     this.#soon = false;
     await this.#look().catch((error: unknown) => {
+      if (began - this.#doubtedAt < READ_EVERY_MS.most) this.#doubtedAt = performance.now();
       const { code, message } = describeError(error);
       this.sources.logger.warn(`endpoints: ${message}`, { code });
     });
@@ -90,7 +93,8 @@ export class EndpointBeats {
   }
 
   async #look(): Promise<void> {
-    if (performance.now() - this.#readAt > READ_EVERY_MS) [this.#known, this.#readAt] = [undefined, performance.now()];
+    const holdsMs = Math.min(READ_EVERY_MS.most, Math.max(READ_EVERY_MS.least, this.#readAt - this.#doubtedAt));
+    if (performance.now() - this.#readAt > holdsMs) [this.#known, this.#readAt] = [undefined, performance.now()];
     const known = (this.#known ??= await this.#read());
     const { put, remove, silent } = this.#plan();
     await Promise.all(put.map((endpoint) => this.#put(known, endpoint)));
@@ -121,7 +125,7 @@ export class EndpointBeats {
   async #isTaken(endpoint: ServiceEndpoint, sent: Promise<Answer>): Promise<boolean> {
     const { outcome, code, reason } = await sent.catch(asRefusal).catch((error: unknown) => {
       // The ledger may have taken it.
-      this.#known = undefined;
+      [this.#known, this.#doubtedAt] = [undefined, performance.now()];
       throw error;
     });
     if (outcome === 'applied') return true;

@@ -2,12 +2,12 @@
 import type { ConditionInput } from '../../api/conditions.js';
 import type { PolicyException, PolicyExceptionStatus } from '../../api/index.js';
 import { ledgerGeneration } from '../ledger/ledgerGeneration.js';
-import { transaction, until, type Plan, type TransactionStep } from '../reconcile/plan.js';
-import { isInSync, planRegistration, registrationConditions } from '../reconcile/registration.js';
+import { transaction, until, type Plan } from '../reconcile/plan.js';
+import { isInSync, planRegistration, registrationConditions, type Registration } from '../reconcile/registration.js';
 import type { StatusPart } from '../reconcile/resourceReconciler.js';
 import type { SeenPolicyObject } from './gather.js';
 
-function transactions({ object, member, yields }: SeenPolicyObject): { put: TransactionStep; remove: TransactionStep } {
+function transactions({ object, member, yields }: SeenPolicyObject): Pick<Registration, 'put' | 'remove'> {
   const { name, uid = '' } = object.metadata;
   const version = { name, uid, generation: ledgerGeneration(object.metadata) };
   switch (object.kind) {
@@ -15,9 +15,11 @@ function transactions({ object, member, yields }: SeenPolicyObject): { put: Tran
       return { put: transaction('policy.put', { ...version, spec: object.spec }), remove: transaction('policy.remove', { name, uid }) };
     case 'TrafficRule':
       return { put: transaction('rule.put', { ...version, spec: object.spec }), remove: transaction('rule.remove', { name, uid }) };
-    case 'PolicyException':
+    case 'PolicyException': {
       // Also that of an object which went while no operator ran, and whose approvals nobody has any more to take its place.
-      return { put: transaction('exception.put', { ...version, spec: object.spec }), remove: transaction('exception.remove', { name, uid: member && !yields ? member.uid : uid }) };
+      const uids = new Set([member && !yields ? member.uid : uid, uid]);
+      return { put: transaction('exception.put', { ...version, spec: object.spec }), remove: [...uids].map((one) => transaction('exception.remove', { name, uid: one })) };
+    }
   }
 }
 

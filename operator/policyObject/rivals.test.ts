@@ -34,6 +34,11 @@ it('one that has yielded does so when the other is edited, and tries again when 
   expect([seen(11), seen(12, { generation: 2 }), seen(12, { generation: 2 }, { generation: 2 })].map((now) => rivals.yields(now))).toEqual([true, true, false]);
 });
 
+it('an exception is removed also where the ledger has another of its name, for its put may be on its way', () => {
+  const { steps } = plan(seen(12, {}, { generation: 2, deletionTimestamp: 'now' }));
+  expect(steps).toMatchObject([{ payload: { uid: 'theirs' } }, { payload: { uid: 'ours' } }, { do: 'dropFinalizer' }]);
+});
+
 it('an exception that has yielded is deleted without revoking the other', () => {
   const rivals = displaced();
   rivals.yields(seen(11));

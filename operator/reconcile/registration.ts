@@ -16,7 +16,7 @@ export interface Registration {
   onLedger: { uid: string; generation: number } | undefined;
   refused: Refused | undefined;
   put: TransactionStep;
-  remove: TransactionStep;
+  remove: TransactionStep | TransactionStep[];
 }
 
 export const isInSync = ({ metadata }: KubeObject, onLedger: { uid: string; generation: number } | undefined): boolean =>
@@ -27,7 +27,7 @@ export function planRegistration({ object, onLedger, refused, put, remove }: Reg
   if (object.metadata.deletionTimestamp !== undefined) {
     if (!hasFinalizer(object)) return quiet('it is being deleted and not held by us');
     if (refused) return quiet(`the ledger refuses the removal: ${refused.code}`, REFUSAL_STANDS_MS);
-    return { steps: [remove, { do: 'dropFinalizer' }], why: 'it is being deleted' };
+    return { steps: [...[remove].flat(), { do: 'dropFinalizer' }], why: 'it is being deleted' };
   }
   const hold: Step[] = hasFinalizer(object) ? [] : [{ do: 'addFinalizer' }];
   if (isInSync(object, onLedger)) return { steps: hold, why: 'the ledger has this generation' };
