@@ -17,31 +17,13 @@ import { PodBooks } from './ledger/podBooks.js';
 import { LostNodes } from './node/lostNodes.js';
 import { Operator } from './operator.js';
 import type { KubeApi } from '../kube/kubeApi.js';
-import { KubeError } from '../kube/kubeError.js';
 import { RESOURCES, type KubeObject, type Pod } from '../kube/kubeObject.js';
 import { createMetrics } from './runtime/metrics.js';
+import { clusterOf, quietWatch } from './testing/clusterOf.js';
 import { honestVerdict } from './testing/honestVerdict.js';
 import { MemoryChain } from './testing/memoryChain.js';
 import { silentLogger } from './testing/silentLogger.js';
 
-const quietWatch: KubeApi['watch'] = (_path, _query, _onLine, signal, begun) => {
-  begun?.();
-  return new Promise((resolve) => signal.addEventListener('abort', () => resolve()));
-};
-
-/** A cluster with one object of each of these collections, which takes whatever is written. */
-const clusterOf = (objects: Record<string, KubeObject>, written: (path: string, object: object) => void = () => undefined) => {
-  const write = (path: string, object: KubeObject) => {
-    written(path, object);
-    return Promise.resolve(object);
-  };
-  return {
-    get: (path: string) => (path.includes('/deployments/') ? Promise.reject(new KubeError('NotFound', 404, path)) : Promise.resolve({ items: objects[path] ? [objects[path]] : [], metadata: { resourceVersion: '1' } })),
-    watch: quietWatch,
-    patch: (path: string, _type: string, object: KubeObject) => write(path, object),
-    create: write,
-  } as unknown as KubeApi;
-};
 const clusterWith = (collection: string, object: KubeObject) => clusterOf({ [collection]: object });
 
 it('is stopped again without keeping others from hearing of the cluster', async () => {

@@ -3,12 +3,12 @@ import { beforeEach, describe, expect, it, vi } from 'vitest';
 import type { Dispute, Proposal } from '../../api/index.js';
 import { sample } from '../../api/testing/samples.js';
 import { ChainError } from '../../chain/client/chainError.js';
-import { caseIdOf, caseOf } from '../../chain/client/disputeObject.js';
 import { signInstruction } from '../../chain/client/instructions.js';
-import { contentOf, proposalIdOf } from '../../chain/client/proposalObject.js';
+import { proposalIdOf } from '../../chain/client/proposalObject.js';
 import type { CaseRecord } from '../../chain/courtTypes.js';
 import type { ProposalRecord } from '../../chain/governanceTypes.js';
-import { DAY, GovernedChain, VALIDATOR_KEYS } from '../../chain/ledger/testing/governedChain.js';
+import { DAY, GovernedChain } from '../../chain/ledger/testing/governedChain.js';
+import { signedDispute, signedProposal, type Vote } from '../../chain/ledger/testing/signedObjects.js';
 import { keyOf } from '../../chain/ledger/testing/testGenesis.js';
 import type { ReceiptPredicate } from '../../receipts/types.js';
 import { ChainWriter } from '../ledger/chainWriter.js';
@@ -44,19 +44,7 @@ async function pass<R extends Instructed, T>(kind: ResourceKind<R, SeenInstructe
 
 describe('a Proposal', () => {
   const kind = () => instructedKind<Proposal, ProposalRecord>(proposalParts, { client, latest });
-  function proposal(votes: [index: number, approve: boolean, serial: number][] = []): Proposal {
-    const object = sample('Proposal');
-    const { chainId } = ledger.genesis;
-    const { title, reason } = object.spec;
-    const { signer: proposer, serial, signature } = signInstruction(chainId, { type: 'proposal.submit', payload: { title, reason, content: contentOf(object.spec) }, serial: 1 }, keyOf('bank'));
-    Object.assign(object.spec, { proposer, serial, signature, votes: [] });
-    const id = proposalIdOf(chainId, object.spec)!;
-    object.spec.votes = votes.map(([index, approve, of]) => {
-      const signed = signInstruction(chainId, { type: 'proposal.vote', payload: { proposal: id, approve }, serial: of }, VALIDATOR_KEYS[index]!);
-      return { validator: signed.signer, approve, serial: of, signature: signed.signature };
-    });
-    return object;
-  }
+  const proposal = (votes?: Vote[]) => signedProposal(ledger.genesis.chainId, votes);
 
   it('is a draft until somebody signs it', async () => {
     const draft = sample('Proposal');
@@ -113,17 +101,8 @@ describe('a Proposal', () => {
 describe('a Dispute', () => {
   const kind = () => instructedKind<Dispute, CaseRecord>(disputeParts, { client, latest });
 
-  function signedDispute() {
-    const { chainId } = ledger.genesis;
-    const object = sample('Dispute');
-    Object.assign(object.spec, { respondent: keyOf('processor').publicKey, filings: [], appeals: [] });
-    const { signer: claimant, serial, signature } = signInstruction(chainId, { type: 'case.open', payload: caseOf(object.spec), serial: 1 }, keyOf('bank'));
-    Object.assign(object.spec, { claimant, serial, signature });
-    return { chainId, object, caseId: caseIdOf(chainId, object.spec)! };
-  }
-
   it('goes to the court, takes filings and an appeal in the order they were signed, and shows what was decided', async () => {
-    const { chainId, object, caseId } = signedDispute();
+    const { chainId, object, caseId } = signedDispute(ledger.genesis.chainId);
     expect(await pass(kind(), object)).toMatchObject({ sent: ['Opened'], status: { state: 'Evidence', caseId, tier: 1, evidence: [expect.stringContaining('testimony')] } });
 
     const evidence = { type: 'record' as const, key: 'supply' };
@@ -146,7 +125,7 @@ describe('a Dispute', () => {
   });
 
   it('takes the filings of others behind one that the validators take for no block', async () => {
-    const { chainId, object, caseId } = signedDispute();
+    const { chainId, object, caseId } = signedDispute(ledger.genesis.chainId);
     await pass(kind(), object);
     object.spec.filings = ['processor', 'bank'].map((by, index) => {
       const evidence = { type: 'testimony' as const, text: by };
@@ -164,7 +143,7 @@ describe('a Dispute', () => {
   });
 
   it('says that an appeal is lost which came before the decision, until another is taken', async () => {
-    const { chainId, object, caseId } = signedDispute();
+    const { chainId, object, caseId } = signedDispute(ledger.genesis.chainId);
     const appeal = (serial: number) => {
       const { signer: account, signature } = signInstruction(chainId, { type: 'case.appeal', payload: { caseId, grounds: 'it erred' }, serial }, keyOf('processor'));
       object.spec.appeals.push({ account, grounds: 'it erred', serial, signature });
