@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { having } from '../../api/only.js';
 import type { NodeCommitment } from '../../chain/types.js';
 import type { PolicySet } from '../../policy/types.js';
 import type { Node } from '../../kube/kubeObject.js';
@@ -30,6 +31,8 @@ describe('decide', () => {
   it.each<[string, Node | undefined, NodeCommitment | undefined, object]>([
     ['not in the cluster', undefined, undefined, { quiet: 'the node is not in the cluster' }],
     ['just joined', node(), undefined, { quiet: 'the node has not stated its allocatable resources yet' }],
+    ...['cpu', 'memory', 'pods'].map((missing): [string, Node, undefined, object] => [`has not stated ${missing}`, node(having(allocatable, (key) => key !== missing)), undefined, { quiet: 'the node has not stated its allocatable resources yet' }]),
+    ['has more processors than the ledger counts', node({ ...allocatable, cpu: '1M' }), undefined, { commit: { ...fields, cpuMillis: 100_000_000 } }],
     ['not committed', node(allocatable), undefined, { commit: fields }],
     ['committed so', node(allocatable), committed(), { quiet: 'it is committed so' }],
     ['has less memory now', node({ ...allocatable, memory: '4Gi' }), committed(), { commit: { ...fields, memoryBytes: 4 * 2 ** 30 } }],

@@ -12,7 +12,7 @@ const state: Record<string, unknown> = {
   [stateKeys.validatorSet(100)]: setOf('three', ['v1', 'v2', 'v9']),
 };
 const client = { getState: async (key: string) => ({ value: state[key], height: 1 }), head: () => ({ height: 0, validatorsHash: 'nine' }) } as unknown as ChainClient;
-const start = (now = () => 0) => new ValidatorWatch(client, { blockTimeMs: 2_000 } as Genesis['consensus'], now);
+const start = (now = () => 0, blockTimeMs = 2_000) => new ValidatorWatch(client, { blockTimeMs } as Genesis['consensus'], now);
 const block = (height: number, proposer: number, signers: string, validatorsHash = 'nine') => ({ header: { height, proposer, validatorsHash }, certificate: { signers } }) as FinalisedBlock;
 const connected = async (watch: ValidatorWatch) => (await watch.status()).flatMap(({ address, connected: is }) => (is ? [address] : []));
 
@@ -48,6 +48,20 @@ describe('ValidatorWatch', () => {
     expect(await connected(watch)).toEqual(['v1', 'v9']);
   });
 
+  it('holds nothing against a member of a new set that was known of its place in the former', async () => {
+    const watch = start();
+    watch.block(block(1, 0, '0200'));
+    watch.block(block(99, 0, '0100'));
+    expect(await connected(watch)).toEqual(['v0']);
+    watch.block(block(100, 0, '01', 'three'));
+    expect(await connected(watch)).toEqual(['v1', 'v2', 'v9']);
+  });
+
+  it('shows the present set before it has seen a block', async () => {
+    const later = { ...client, head: () => ({ height: 120, validatorsHash: 'three' }) } as ChainClient;
+    expect(await connected(new ValidatorWatch(later, {} as Genesis['consensus']))).toEqual(['v1', 'v2', 'v9']);
+  });
+
   it('says when blocks have stopped', () => {
     let now = 0;
     const watch = start(() => now);
@@ -56,5 +70,14 @@ describe('ValidatorWatch', () => {
     expect(watch.stalled()).toBe(false);
     now = 20_001;
     expect(watch.stalled()).toBe(true);
+  });
+
+  it('waits five block times of a slow chain, from its own start and from each block', () => {
+    let now = 1_000_000;
+    const watch = start(() => now, 10_000);
+    const stalledAfter = (ms: number) => ((now += ms), watch.stalled());
+    expect([stalledAfter(50_000), stalledAfter(1)]).toEqual([false, true]);
+    watch.block(block(1, 0, '0100'));
+    expect([stalledAfter(50_000), stalledAfter(1)]).toEqual([false, true]);
   });
 });

@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { PLACE_LABELS } from '../../api/labels.js';
 import { affinityHolds, selectorHolds } from '../../policy/placement/nodeAffinity.js';
 import { pinnedRegions, podFactsFrom } from '../../policy/pod/podFacts.js';
 import { aNode } from '../../policy/testing/builders.js';
@@ -68,6 +69,19 @@ describe('a node that somebody relabelled', () => {
     expect(placeable({ nodeSelector, expressions: [] }, labels, committed)).toBe(false));
 });
 
+describe('a node whose own label names the region of its commitment', () => {
+  const labels = { [REGION]: 'EU', [ZONE]: 'eu-b' };
+  it.each<[string, string, Labels]>([
+    ['by its zone, where none is committed', '', { [ZONE]: 'eu-b' }],
+    ['by that region, though another zone is committed', 'eu-a', { [REGION]: 'EU' }],
+  ])('gets a pod that is pinned %s', (_name, zone, nodeSelector) => expect(placeable({ nodeSelector, expressions: [] }, labels, { region: 'EU', zone })).toBe(true));
+
+  it('has only its contradiction on record under the cluster\'s names', () => {
+    const heard = heardLabels(labels, { region: 'EU', zone: 'eu-a' });
+    expect([heard[REGION], heard[ZONE]]).toEqual([undefined, 'eu-b']);
+  });
+});
+
 describe('whatever a node\'s labels say and a pod asks for', () => {
   const maybe = <T>(...values: T[]) => fc.constantFrom(undefined, ...values);
   const REGION_NAMES = ['EU', 'US', 'eu-west-1'];
@@ -119,6 +133,8 @@ describe('labelsToMend', () => {
     ['states no zone that no label can have', {}, { region: 'EU', zone: 'hall 3!' }, { [OUR_REGION!]: 'EU' }],
     ['takes them off a node that nobody committed', { [OUR_REGION!]: 'EU', disk: 'ssd' }, undefined, { [OUR_REGION!]: null }],
     ['states already where a node will be committed', { [SAID]: 'EU', disk: 'ssd' }, undefined, { [OUR_REGION!]: 'EU' }],
+    ['and in which zone', { [SAID]: 'EU', [PLACE_LABELS.zone]: 'eu-a' }, undefined, { [OUR_REGION!]: 'EU', [OUR_ZONE!]: 'eu-a' }],
+    ['states the commitment where an administrator says otherwise', { [SAID]: 'US' }, { region: 'EU', zone: '' }, { [OUR_REGION!]: 'EU' }],
     ['does not repeat what is no region', { [SAID]: 'Mars' }, undefined, undefined],
     ['leaves other nodes alone', { disk: 'ssd' }, undefined, undefined],
   ])('%s', (_name, labels, committed, expected) => expect(labelsToMend(labels, committed)).toEqual(expected));
