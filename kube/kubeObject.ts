@@ -34,6 +34,8 @@ export interface Pod extends KubeObject {
   spec: { nodeName?: string; schedulerName?: string; schedulingGates?: unknown[]; [field: string]: unknown };
   status?: Allocation & { phase?: string; reason?: string; message?: string; nominatedNodeName?: string; podIPs?: { ip: string }[]; conditions?: PodCondition[]; initContainerStatuses?: ContainerStatus[]; containerStatuses?: ContainerStatus[] };
 }
+/** Every container waits for these reasons at first. */
+export const STARTING: readonly (string | undefined)[] = ['ContainerCreating', 'PodInitializing'];
 export const isReady = ({ status }: Pod): boolean => status?.conditions?.some(({ type, status: is }) => type === 'Ready' && is === 'True') ?? false;
 
 export interface Node extends KubeObject {

@@ -52,7 +52,7 @@ function conditions(seen: SeenAgreement): ConditionInput[] {
       { type: 'Ready', status: 'False', reason: 'Draft', message },
     ];
   }
-  if (object.metadata.deletionTimestamp !== undefined) return deletionConditions(member?.state === 'InForce' ? onLedgerOf(seen) : undefined, refused);
+  if (object.metadata.deletionTimestamp !== undefined) return deletionConditions({ object, onLedger: member?.state === 'InForce' ? onLedgerOf(seen) : undefined, refused });
   if (!isDeployed(seen)) return registrationConditions({ object, onLedger: onLedgerOf(seen), refused }, '');
   return [
     {

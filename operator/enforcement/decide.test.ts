@@ -26,6 +26,8 @@ const moved = movedFor(0);
 const cutMeanwhile = pod('old', { labels: { [RUNTIME_LABELS.moving]: 'rs', [RUNTIME_LABELS.cut]: 'true' }, owned: [] });
 const apart = (one: Pod): Pod => ({ ...one, spec: { ...one.spec, affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [{ topologyKey: 'zone' }] } } } });
 const gated: Pod = { ...pod('new', { ready: false }), spec: { schedulingGates: [{ name: 'kueue.x-k8s.io/admission' }] } };
+const claiming = (one: Pod): Pod => ({ ...one, spec: { ...one.spec, volumes: [{ name: 'data', persistentVolumeClaim: { claimName: 'data' } }] } });
+const waitsFor = (reason: string, initContainerStatuses: { name: string }[] = []): Pod => ({ ...pod('new'), status: { initContainerStatuses, containerStatuses: [{ name: 'a', state: { waiting: { reason } } }] } });
 const onNodesNetwork = (): Pod => ({ ...pod('a'), spec: { nodeName: 'us-1', hostNetwork: true } });
 const goes = (deletionGracePeriodSeconds: number) => pod('a', { more: { deletionTimestamp: 'now', deletionGracePeriodSeconds } });
 
@@ -56,6 +58,12 @@ describe('decide', () => {
     ['keeps it when that has a node', step(apart(cutMeanwhile), 'migrate', [pod('new', { ready: false })]), { do: 'nothing' }],
     ['keeps it while it serves', step(apart(moved), 'migrate', [pod('new', { node: null, ready: false })]), { do: 'nothing' }],
     ['keeps one without anti-affinity', step(cutMeanwhile, 'migrate', [pod('new', { node: null, ready: false })]), { do: 'nothing' }],
+    ['removes one that is cut off and may hold the volume of the pod in its place', step(claiming(cutMeanwhile), 'migrate', [waitsFor('ContainerCreating')]), { do: 'stop' }],
+    ['keeps it until it is cut off', step(claiming(moved), 'migrate', [waitsFor('ContainerCreating')]), { do: 'nothing' }],
+    ['keeps one without a claim', step(cutMeanwhile, 'migrate', [waitsFor('ContainerCreating')]), { do: 'nothing' }],
+    ['keeps it where the other has its volumes and no image', step(claiming(cutMeanwhile), 'migrate', [waitsFor('ImagePullBackOff')]), { do: 'nothing' }],
+    ['keeps it where an init container of the other runs', step(claiming(cutMeanwhile), 'migrate', [waitsFor('PodInitializing', [{ name: 'init' }])]), { do: 'nothing' }],
+    ['keeps it where no node is allowed for the other', step(claiming(cutMeanwhile), 'migrate', [pod('new', { node: null, ready: false })]), { do: 'nothing' }],
     ['removes one that is cut off while a queue holds back the pod in its place', step(cutMeanwhile, 'migrate', [gated]), { do: 'stop' }],
     ['keeps it where the one that is held back was there before', step({ ...cutMeanwhile, metadata: { ...cutMeanwhile.metadata, annotations: { [BEFORE_ANNOTATION]: 'old,new' } } }, 'migrate', [gated]), { do: 'nothing' }],
     ['keeps it meanwhile for as long as it serves', step(moved, 'migrate', [gated]), { do: 'nothing' }],

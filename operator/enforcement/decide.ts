@@ -1,6 +1,6 @@
 // Decides the next step for a running pod whose judgement calls for one: move it, cut it off, remove it, or let it be. Pure.
 import { isCut, RUNTIME_LABELS } from '../../api/labels.js';
-import { isReady, type Pod } from '../../kube/kubeObject.js';
+import { isReady, STARTING, type Pod } from '../../kube/kubeObject.js';
 import { byText } from '../../policy/compiledPolicySet.js';
 import type { PodSpecLike } from '../../policy/pod/podLike.js';
 import { annotationBytesOf, bytesOfAnnotations, DELETION_COST, reachesNode } from '../podCopy.js';
@@ -73,11 +73,19 @@ function inPlaceOf(moved: Pod, own: readonly Pod[]): Pod | undefined {
   return own.find((one) => isServing(one) && !before.has(one.metadata.uid));
 }
 
-/** Cut off, it serves nobody. Its anti-affinity may close the only zone that is left for the pod in its place, and a queue may hold that back for the quota that it uses. */
-function whyInTheWay({ pod: moved, isOverQuota, isOrphan }: Seen, own: readonly Pod[]): string | undefined {
-  if (isCut(moved) && isOverQuota) return 'cannot be made, for a quota is used up';
-  if (isCut(moved) && isOrphan) return 'is not known, for it has no ReplicaSet any more';
-  const waiting = isCut(moved) ? own.filter((one) => stays(one) && one.spec.nodeName === undefined) : [];
+/** Its kubelet has it, and has begun none of its containers: so it is while a volume cannot be attached. */
+function isBeingSetUp({ status: { initContainerStatuses = [], containerStatuses = [] } = {} }: Pod): boolean {
+  return containerStatuses.length > 0 && [...initContainerStatuses, ...containerStatuses].every(({ state }) => STARTING.includes(state?.waiting?.reason));
+}
+const hasClaim = ({ spec }: Pod): boolean => (spec as PodSpecLike).volumes?.some(({ persistentVolumeClaim }) => persistentVolumeClaim) ?? false;
+
+/** Cut off, it serves nobody. It may keep from the pod in its place a volume, the only zone that its anti-affinity leaves, or the quota that a queue waits for. */
+function whyInTheWay({ pod: moved, isOverQuota, isOrphan, now }: Seen, own: readonly Pod[]): string | undefined {
+  if (!isCut(moved)) return undefined;
+  if (isOverQuota) return 'cannot be made, for a quota is used up';
+  if (isOrphan) return 'is not known, for it has no ReplicaSet any more';
+  if (hasClaim(moved) && isLate(moved, now) && own.some((one) => stays(one) && isBeingSetUp(one))) return 'does not start, and may wait for its volume';
+  const waiting = own.filter((one) => stays(one) && one.spec.nodeName === undefined);
   if (waiting.length > 0 && (moved.spec as PodSpecLike).affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.length) return 'must be away from it';
   return waiting.some(({ metadata, spec }) => spec.schedulingGates?.length && !beforeOf(moved).includes(metadata.uid)) ? 'has scheduling gates, which may wait for what it uses' : undefined;
 }

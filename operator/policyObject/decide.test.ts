@@ -107,6 +107,7 @@ describe('status', () => {
       { deleting: true, refused: true, onLedger: ['u', 1] as [string, number] },
       { state: 'Active', conditions: ['Ready=True/BeingDeleted', 'Removed=False/RequiredByAgreement'] },
     ],
+    ['removed, and held by others', { deleting: true, held: false }, { state: 'Pending', conditions: ['Ready=False/BeingDeleted', 'Removed=True/Released'] }],
   ])('%s', (_name, changes, expected) => expect(conditionsOf(changes)).toEqual(expected));
 
   it('of an exception says when it has ended, and is looked at again then', () => {

@@ -47,7 +47,7 @@ export function cureAfterRestore({ kind = '', metadata: { name, namespace } }: K
 
 /** Accepted: the ledger took this generation. Ready: it is in force. */
 export function registrationConditions({ object, onLedger, refused }: Omit<Registration, 'put' | 'remove'>, where: string): ConditionInput[] {
-  if (object.metadata.deletionTimestamp !== undefined) return deletionConditions(onLedger, refused);
+  if (object.metadata.deletionTimestamp !== undefined) return deletionConditions({ object, onLedger, refused });
   if (refused) {
     const kept = onLedger && onLedger.uid === object.metadata.uid && refused.code !== 'GovernedByVote' ? `; generation ${onLedger.generation} stays in force` : '';
     const message = `${refused.reason}${kept}${cureAfterRestore(object, onLedger, refused)}`;
@@ -65,8 +65,8 @@ export function registrationConditions({ object, onLedger, refused }: Omit<Regis
 }
 
 /** While it is being deleted, what is on the ledger stays in force until the ledger lets it go. */
-export function deletionConditions(onLedger: Registration['onLedger'], refused: Refused | undefined): ConditionInput[] {
-  const message = refused?.reason ?? 'waiting for the ledger';
+export function deletionConditions({ object, onLedger, refused }: Omit<Registration, 'put' | 'remove'>): ConditionInput[] {
+  const isReleased = !hasFinalizer(object) && onLedger?.uid !== object.metadata.uid;
   return [
     {
       type: 'Ready',
@@ -74,6 +74,8 @@ export function deletionConditions(onLedger: Registration['onLedger'], refused: 
       reason: 'BeingDeleted',
       message: onLedger ? `generation ${onLedger.generation} is in force until it is removed` : 'it is not on the ledger',
     },
-    { type: 'Removed', status: 'False', reason: refused?.code ?? 'Pending', message },
+    isReleased
+      ? { type: 'Removed', status: 'True', reason: 'Released', message: 'only the finalizers of others hold it: see metadata.finalizers' }
+      : { type: 'Removed', status: 'False', reason: refused?.code ?? 'Pending', message: refused?.reason ?? 'waiting for the ledger' },
   ];
 }

@@ -6,7 +6,7 @@ import { cutText } from '../../receipts/write/buildStatement.js';
 import { othersOwn } from '../reconcile/carryOut.js';
 import { cureAfterRestore, registrationConditions } from '../reconcile/registration.js';
 import type { StatusPart, Urgent } from '../reconcile/resourceReconciler.js';
-import { isReady, trueCondition, type Deployment, type Pod } from '../../kube/kubeObject.js';
+import { isReady, STARTING, trueCondition, type Deployment, type Pod } from '../../kube/kubeObject.js';
 import { stays } from '../scheduler/decide.js';
 import { CHANGED_TOO_LATE, isChangedTooLate, isNameTaken, NOT_ENFORCED, onLedgerOf, waitsFor } from './decide.js';
 import { MAX_DECISIONS, type SeenWorkload } from './gather.js';
@@ -26,9 +26,6 @@ function cutOff({ pods }: SeenWorkload): string | undefined {
 }
 
 const waiting = ({ pods }: SeenWorkload) => pods.map((pod) => condition(pod, 'PodScheduled')).find((one) => one?.status === 'False')?.message;
-
-/** Every container waits for these reasons at first. */
-const STARTING = ['ContainerCreating', 'PodInitializing'];
 
 function stuckContainer({ pods }: SeenWorkload): string | undefined {
   for (const { metadata, status: { initContainerStatuses = [], containerStatuses = [] } = {} } of pods.filter(stays)) {
