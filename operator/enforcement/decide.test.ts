@@ -182,6 +182,17 @@ describe('an old pod that has none in its place', () => {
     expect(decide({ pod: old, judgement: judged('migrate'), region: 'US', neighbours: [old, ...others], now: NOW, ...from }).do).toBe(expected);
   });
 
+  const next = (ready: boolean, name = 'shop-n') => pod('next', { ready, owned: [{ ...owner('ReplicaSet', 'next')[0]!, name }], more: { labels: { 'rollouts-pod-template-hash': 'n' } } });
+  it.each<[string, Pod, Remedy, Pod, object]>([
+    ['stays until those of the next one serve', moved, 'migrate', next(false), { do: 'nothing', why: expect.any(String) as string, againMs: 30_000 }],
+    ['goes when they do', moved, 'migrate', next(true), { do: 'removeMoved' }],
+    ['does not wait for those of another Rollout', moved, 'migrate', next(false, 'shop-other-n'), { do: 'removeMoved' }],
+    ['goes when its time is up, as is that of the others', late, 'migrate', next(false), { do: 'removeMoved', overdue: ['sibling'] }],
+    ['is not left over if it is allowed again', late, 'none', next(false), { do: 'removeMoved', overdue: ['sibling'] }],
+  ])('of a ReplicaSet that Argo has shrunk by it %s', (_, old, remedy, other, expected) => {
+    expect(decide({ pod: old, judgement: judged(remedy), region: 'US', neighbours: [old, pod('sibling'), other], now: NOW, wanted: 1, rollout: 'shop' })).toEqual(expected);
+  });
+
   it('goes as an orphan that is cut off, whatever its policy asks for by now', () => {
     expect(decide({ pod: cutOff, judgement: judged('cut'), region: 'US', neighbours: [cutOff], now: NOW, isOrphan: true }).do).toBe('stop');
   });

@@ -4,6 +4,7 @@ import { isReady, STARTING, type Pod } from '../../kube/kubeObject.js';
 import { byText } from '../../policy/compiledPolicySet.js';
 import type { PodSpecLike } from '../../policy/pod/podLike.js';
 import { annotationBytesOf, bytesOfAnnotations, DELETION_COST, reachesNode } from '../podCopy.js';
+import { rolledOutBy, TEMPLATE_HASHES } from '../rolledOutBy.js';
 import { isOver, stays } from '../scheduler/decide.js';
 import type { Judgement } from './judge.js';
 import type { MovedFrom } from './movedFrom.js';
@@ -23,15 +24,13 @@ export const MOVED_WITHIN_MS = 5 * 60_000;
 const NEXT_TURN_MS = 30_000;
 /** What has to go has no longer than this, whatever it asks for itself: Kubernetes' own default. */
 export const STOP_WITHIN_S = 30;
-/** By it a ReplicaSet knows its pods, that of a Deployment or of an Argo Rollout: without it the pod runs on and another is made in its place. */
-export const TEMPLATE_HASHES = ['pod-template-hash', 'rollouts-pod-template-hash'];
 
 export type Step =
   | { do: 'nothing'; why: string; againMs?: number }
   /** Its controller makes another pod, which asks for its own verdict and placement. `instead`: where that cannot be done. */
   | { do: 'detach'; controller: string; annotations: Record<string, string>; instead: Step }
   /** `replacedBy` absent: its ReplicaSet wants no other in its place. */
-  | { do: 'removeMoved'; replacedBy?: Pod }
+  | { do: 'removeMoved'; replacedBy?: Pod; overdue?: string[] }
   /** `overdue`: uids of the pods whose time is up with this one's. Once it is gone, as where a cut fails, nothing in the cluster says so. */
   | { do: 'cut'; annotations?: Record<string, string>; overdue?: string[] }
   | { do: 'restore'; annotations?: Record<string, null> }
@@ -96,6 +95,13 @@ function podsOf(controller: string, neighbours: readonly Pod[]): { own: Pod[]; u
   return { own: neighbours.filter((one) => controllerOf(one)?.uid === controller), underWay: underWay.sort((a, b) => sinceOf(a) - sinceOf(b) || byText(a.metadata.uid, b.metadata.uid)) };
 }
 
+/** Argo takes each pod that is let go off a ReplicaSet that is being replaced, as one that is not ready, however few serve then. Those of another ReplicaSet are to come instead. */
+function awaitsRollout({ pod, neighbours, rollout, wanted = Infinity }: Seen, controller: string): boolean {
+  if (rollout === undefined || wanted >= beforeOf(pod).length) return false;
+  const isOfRollout = (by: ReturnType<typeof rolledOutBy>) => by?.kind === 'Rollout' && by.name === rollout;
+  return neighbours.some((one) => stays(one) && !isServing(one) && controllerOf(one)?.uid !== controller && isOfRollout(rolledOutBy(one)));
+}
+
 /** Whether its ReplicaSet does without it; `later`: how many of its pods began to be moved after this one. */
 function isSpare({ pod, judgement, now, wanted = Infinity, isMissed }: Seen, own: readonly Pod[], later: number): boolean {
   const isOfUse = isServing(pod) && !isCut(pod) && !(isViolating(judgement) && isLate(pod, now));
@@ -118,9 +124,12 @@ function moving(controller: string, seen: Seen): Step {
   const later = underWay.length - 1 - underWay.findIndex(({ metadata }) => metadata.uid === pod.metadata.uid);
   // Where one of the others has stopped serving, those that serve are never enough.
   const isReplaced = replacedBy !== undefined && (isLate(pod, now) || pod.metadata.annotations?.[BESIDE_ANNOTATION] === undefined);
-  if (isReplaced || isSpare(seen, own, later)) return { do: 'removeMoved', ...(replacedBy ? { replacedBy } : {}) };
+  if (isReplaced) return { do: 'removeMoved', replacedBy };
+  const isAwaited = awaitsRollout(seen, controller);
+  const overdue = isLate(pod, now) ? { overdue: own.map(({ metadata }) => metadata.uid) } : {};
+  if (isSpare({ ...seen, ...(isAwaited && { isMissed: !isLate(pod, now) }) }, own, later)) return { do: 'removeMoved', ...(replacedBy && { replacedBy }), ...(isAwaited && overdue) };
   const step = unreplaced(seen, own);
-  return (step.do === 'stop' || step.do === 'cut') && isLate(pod, now) ? { ...step, overdue: own.map(({ metadata }) => metadata.uid) } : step;
+  return step.do === 'stop' || step.do === 'cut' ? { ...step, ...overdue } : step;
 }
 
 function unreplaced(seen: Seen, own: readonly Pod[]): Step {
@@ -147,7 +156,7 @@ function migrate(seen: Seen): Step {
   const { pod, neighbours, now } = seen;
   const owner = controllerOf(pod);
   const instead = cut(seen);
-  if (owner?.kind !== 'ReplicaSet' || TEMPLATE_HASHES.every((label) => pod.metadata.labels?.[label] === undefined)) return instead;
+  if (owner?.kind !== 'ReplicaSet' || Object.values(TEMPLATE_HASHES).every((label) => pod.metadata.labels?.[label] === undefined)) return instead;
   // Its cut was opened again, and its owner may keep the move from ever beginning.
   if (isCut(pod) && instead.do === 'stop') return instead;
   const { own, underWay } = podsOf(owner.uid, neighbours);

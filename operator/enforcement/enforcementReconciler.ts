@@ -17,13 +17,14 @@ import { ifThere, isKubeError, isOfObject, isTooLarge, withoutValues, type KubeE
 import { RESOURCES, type Pod } from '../../kube/kubeObject.js';
 import { whyLeftOut } from '../../kube/largeObjects.js';
 import { isOutline } from '../podCopy.js';
+import { TEMPLATE_HASHES } from '../rolledOutBy.js';
 import type { OperatorMetrics } from '../runtime/metrics.js';
 import { stays } from '../scheduler/decide.js';
 import { deletePod, removePod } from '../scheduler/deletePod.js';
 import type { AdmissionBook } from './admissionBook.js';
 import type { ClusterDns } from './clusterDns.js';
 import { changedSince } from './changedSince.js';
-import { decide, isViolating, MOVED_WITHIN_MS, STOP_WITHIN_S, TEMPLATE_HASHES, type Seen, type Step } from './decide.js';
+import { decide, isViolating, MOVED_WITHIN_MS, STOP_WITHIN_S, type Seen, type Step } from './decide.js';
 import { asksForNode, judge, type Judgement, type RunningPod } from './judge.js';
 import { movedFrom, type MovedFrom } from './movedFrom.js';
 import { namespaceNow } from './namespaceNow.js';
@@ -271,7 +272,8 @@ export class EnforcementReconciler implements Reconciler {
     });
     switch (step.do) {
       case 'detach': {
-        const labels = { ...Object.fromEntries(TEMPLATE_HASHES.map((label) => [label, null])), [RUNTIME_LABELS.moving]: step.controller };
+        // Without its hash it runs on, and its ReplicaSet makes another.
+        const labels = { ...Object.fromEntries(Object.values(TEMPLATE_HASHES).map((label) => [label, null])), [RUNTIME_LABELS.moving]: step.controller };
         // Its ReplicaSet would take its name off the pod, which then outlived it and held up the deletion of its Workload.
         const ownerReferences = pod.metadata.ownerReferences?.map(({ apiVersion, kind, name: owner, uid }) => ({ apiVersion, kind, name: owner, uid }));
         const action = `let go of pod ${name}, which runs on until the one that its ReplicaSet makes is placed on an allowed node and ready`;

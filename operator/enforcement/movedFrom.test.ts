@@ -18,6 +18,7 @@ function apiWith(objects: Record<string, object | undefined>) {
 it.each([
   ['is gone', undefined, { wanted: 0 }],
   ['is another by now', { ...replicaSet(3), metadata: { uid: 'other' } }, { wanted: 0 }],
+  ['is of an Argo Rollout', { ...replicaSet(3), metadata: { uid: 'rs', ownerReferences: [{ kind: 'Rollout', name: 'shop', controller: true }] } }, { wanted: 3, isOverQuota: false, rollout: 'shop' }],
   ['is held up by a quota', replicaSet(3, failure('pods "a" is forbidden: exceeded quota: pods')), { wanted: 3, isOverQuota: true }],
   ['is held up by something else', replicaSet(3, failure('admission webhook denied the request')), { wanted: 3, isOverQuota: false }],
 ])('a ReplicaSet that %s', async (_, set, told) => expect(await movedFrom(apiWith({ 'shop-1': set }), moved)).toEqual(told));

@@ -13,6 +13,8 @@ export interface MovedFrom {
   isOrphan?: boolean;
   /** A ResourceQuota keeps it from making pods. */
   isOverQuota?: boolean;
+  /** Name of the Argo Rollout that it is of. */
+  rollout?: string | undefined;
 }
 
 type Api = Pick<KubeApi, 'get'>;
@@ -34,7 +36,8 @@ export async function movedFrom(api: Api, { metadata: { namespace, labels, owner
   if (!owner) return { isOrphan: true };
   const set = await ifThere(api.get<ReplicaSet>(RESOURCES.ReplicaSet.path(owner.name, namespace)));
   if (set?.metadata.uid !== from) return { wanted: 0 };
-  if (set.spec.replicas === 0) return { wanted: 0, isMissed: await isUnavailable(api, set) };
+  const rollout = set.metadata.ownerReferences?.find(({ controller, kind }) => controller && kind === 'Rollout')?.name;
+  if (set.spec.replicas === 0) return { wanted: 0, isMissed: await isUnavailable(api, set), rollout };
   const isOverQuota = trueCondition(set, 'ReplicaFailure')?.message?.includes('exceeded quota') === true;
-  return { wanted: set.spec.replicas, isOverQuota };
+  return { wanted: set.spec.replicas, isOverQuota, rollout };
 }

@@ -3,7 +3,7 @@ import { GROUP, LABELS, RUNTIME_LABELS } from '../../api/labels.js';
 import { having } from '../../api/only.js';
 import type { Pod } from '../../kube/kubeObject.js';
 import type { AdmissionFacts } from '../../policy/types.js';
-import { TEMPLATE_HASHES } from './decide.js';
+import { TEMPLATE_HASHES } from '../rolledOutBy.js';
 
 const PLACE_LABELS: readonly string[] = [LABELS.region, LABELS.zone];
 
@@ -16,7 +16,7 @@ export const placeLabels = ({ metadata: { labels = {} } }: Pod): Record<string, 
 
 /** Those that it was admitted with, as somebody has changed them since: not its binding, nor the operator that moves it. */
 export function relabelled(pod: Pod, admitted: Readonly<Record<string, string>>): Record<string, string> {
-  const isKept = (key: string) => PLACE_LABELS.includes(key) || (TEMPLATE_HASHES.includes(key) && pod.metadata.labels?.[RUNTIME_LABELS.moving] !== undefined);
+  const isKept = (key: string) => PLACE_LABELS.includes(key) || (Object.values(TEMPLATE_HASHES).includes(key) && pod.metadata.labels?.[RUNTIME_LABELS.moving] !== undefined);
   return Object.fromEntries([...Object.entries(ownLabels(pod)).filter(([key]) => !isKept(key)), ...Object.entries(admitted).filter(([key]) => isKept(key))]);
 }
 

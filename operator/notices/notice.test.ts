@@ -9,6 +9,7 @@ const pod = (name: string, labels: Record<string, string> = {}, owner?: { kind: 
 it.each<[string, Pod, string]>([
   ['a Workload', pod('shop-5d4-x', { 'enc.metanode.io/workload': 'shop', 'pod-template-hash': '5d4' }, { kind: 'ReplicaSet', name: 'shop-5d4' }), 'Workload/shop'],
   ['a Deployment, whichever its ReplicaSet', pod('shop-5d4-x', { 'pod-template-hash': '5d4' }, { kind: 'ReplicaSet', name: 'shop-5d4' }), 'Deployment/shop'],
+  ['an Argo Rollout', pod('shop-5d4-x', { 'rollouts-pod-template-hash': '5d4' }, { kind: 'ReplicaSet', name: 'shop-5d4' }), 'Rollout/shop'],
   ['a StatefulSet', pod('db-0', {}, { kind: 'StatefulSet', name: 'db' }), 'StatefulSet/db'],
   ['a pod of its own', pod('tool'), 'Pod/tool'],
 ])('the sender is %s', (_name, given, expected) => {

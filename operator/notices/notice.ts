@@ -2,6 +2,7 @@
 import { createHash } from 'node:crypto';
 import type { Pod } from '../../kube/kubeObject.js';
 import { workloadKeyOf } from '../informers.js';
+import { rolledOutBy } from '../rolledOutBy.js';
 
 export interface Sender {
   namespace: string;
@@ -27,15 +28,12 @@ export interface Notice {
 }
 
 export function senderOf(pod: Pod, admitted: number): Sender {
-  const { namespace, name, uid: podUid, labels, ownerReferences } = pod.metadata;
+  const { namespace, name, uid: podUid, ownerReferences } = pod.metadata;
   const its = { namespace, podUid, admitted };
   const workload = workloadKeyOf(pod)?.slice(namespace.length + 1);
   if (workload !== undefined) return { ...its, kind: 'Workload', name: workload };
   const owner = ownerReferences?.find(({ controller }) => controller);
-  const hash = labels?.['pod-template-hash'];
-  // Each rollout makes another ReplicaSet of the same Deployment.
-  if (owner?.kind === 'ReplicaSet' && hash !== undefined && owner.name.endsWith(`-${hash}`)) return { ...its, kind: 'Deployment', name: owner.name.slice(0, -hash.length - 1) };
-  return { ...its, kind: owner?.kind ?? 'Pod', name: owner?.name ?? name };
+  return { ...its, kind: owner?.kind ?? 'Pod', name: owner?.name ?? name, ...rolledOutBy(pod) };
 }
 
 export function noticeOf(told: Omit<Notice, 'key'>): Notice {

@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { FINALIZER, GENERATION_MARK, GENERATION_OFFSET, LABELS, RUNTIME_LABELS } from '../../api/labels.js';
 import { sample } from '../../api/testing/samples.js';
 import type { WorkloadState } from '../../chain/types.js';
@@ -240,6 +240,21 @@ describe('AppliedChildren', () => {
     expect(applied.has(object, { metadata: { ...child.metadata, uid: 'made anew' } })).toBe(false);
     expect(applied.has({ ...object, metadata: { ...object.metadata, generation: 2 } }, child)).toBe(false);
   });
+  it('holds back after five changes that were put back, until the Workload changes or there is peace', () => {
+    const clock = vi.spyOn(performance, 'now');
+    onTestFinished(() => clock.mockRestore());
+    const applied = new AppliedChildren();
+    const changedAt = (second: number) => (clock.mockReturnValue(second * 1_000), applied.changed(object), applied.contestedMs(object));
+    expect([0, 1, 2, 3, 4, 5, 65].map(changedAt)).toEqual([0, 0, 0, 0, 0, 60_000, 60_000]);
+    expect(applied.contestedMs({ ...object, metadata: { ...object.metadata, generation: 2 } })).toBe(0);
+    expect(changedAt(365)).toBe(0);
+  });
+  it('a Deployment that is contested is left as it is meanwhile, and its Workload says so', () => {
+    const [drifted, settled] = (['drifted', 'ours'] as const).map((child) => ({ ...seen({ child }), contestedMs: 40_000 })) as [SeenWorkload, SeenWorkload];
+    expect(plan(drifted)).toMatchObject({ steps: [], againMs: 40_000 });
+    expect(status(drifted).conditions[1]).toMatchObject({ reason: 'Contested', message: expect.stringContaining('again and again') as string });
+    expect(status(settled).conditions[1]).toMatchObject({ reason: 'NotEnoughPods' });
+  });
 });
 
 describe('status', () => {
@@ -251,6 +266,8 @@ describe('status', () => {
   it('of one that is being deleted names a pod that it waits for, and the ledger only when all are gone', () => {
     const removed = (pods: Pod[]) => status(seen({ deleting: true, pods })).conditions.find(({ type }) => type === 'Removed');
     expect(removed([pod([])])).toMatchObject({ reason: 'PodsRemain', message: 'waiting for 1 pods to be gone, such as p: kubectl describe pod says what holds it' });
+    const made = { ...pod([]).metadata, labels: { 'rollouts-pod-template-hash': 'h' }, ownerReferences: [{ apiVersion: 'apps/v1', kind: 'ReplicaSet', name: 'shop-h', uid: 'r', controller: true }] };
+    expect(removed([{ ...pod([]), metadata: made }])!.message).toContain('Rollout shop is not owned by it');
     expect(removed([])).toMatchObject({ reason: 'Pending', message: 'waiting for the ledger' });
   });
   it.each<[string, Case, { state: string; message: string; ready: string }]>([

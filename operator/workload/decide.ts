@@ -3,6 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { GENERATION_MARK } from '../../api/labels.js';
 import type { WorkloadState } from '../../chain/types.js';
 import type { Job } from '../../kube/kubeObject.js';
+import { rolledOutBy } from '../rolledOutBy.js';
 import { hasFinalizer } from '../runtime/finalizers.js';
 import { othersOwn } from '../reconcile/carryOut.js';
 import { quiet, transaction, type Plan, type Step } from '../reconcile/plan.js';
@@ -32,9 +33,11 @@ function transition({ object, record, pods, end }: SeenWorkload): { steps: Step[
 }
 
 /** Of one that is being deleted. */
-export function waitsFor({ object: { spec, metadata }, child, childIsOurs, pods: [first, ...others] }: SeenWorkload): string {
-  const cure = child && !childIsOurs ? `${spec.kind} ${metadata.name} is not owned by it, and has to be deleted by hand` : 'kubectl describe pod says what holds it';
-  return `waiting for ${others.length + 1} pods to be gone, such as ${first!.metadata.name}: ${cure}`;
+export function waitsFor({ object: { spec, metadata }, child, childIsOurs, pods: [first, ...more] }: SeenWorkload): string {
+  const by = rolledOutBy(first!);
+  const others = child && !childIsOurs ? { kind: spec.kind, name: metadata.name } : by && (by.kind !== spec.kind || by.name !== metadata.name) && by;
+  const cure = others ? `${others.kind} ${others.name} is not owned by it, and has to be deleted by hand` : 'kubectl describe pod says what holds it';
+  return `waiting for ${more.length + 1} pods to be gone, such as ${first!.metadata.name}: ${cure}`;
 }
 
 function planDeletion(seen: SeenWorkload): Plan | undefined {
@@ -86,9 +89,17 @@ export const isNameTaken = ({ object, child, childIsOurs, childIsApplied }: Seen
 export const onLedgerOf = ({ object, record, registration }: SeenWorkload): SeenWorkload['record'] =>
   isInSync(object, record) && !isDeepStrictEqual(record, { ...record, ...registration }) ? undefined : record;
 
+/** Its Deployment is not put back yet. */
+export const contested = ({ object: { metadata }, childIsApplied, contestedMs }: SeenWorkload): string | undefined =>
+  contestedMs && !childIsApplied
+    ? `somebody changes Deployment ${metadata.name} again and again, so it is put back only once a minute: kubectl get deployment ${metadata.name} -o yaml --show-managed-fields says who. Have it change the Workload instead`
+    : undefined;
+
 function planChild(seen: SeenWorkload, registered: Plan): Plan {
   const { steps, ...again } = transition(seen);
   if (isChangedTooLate(seen)) return { steps, why: CHANGED_TOO_LATE, ...again };
+  const why = contested(seen);
+  if (why) return { steps: registered.steps, why, againMs: Math.ceil(seen.contestedMs!) };
   const ofChild = applying(seen);
   // A Job that stayed could get its first pod, and end for a generation that it is not of.
   const inOrder = ofChild[0]?.do === 'delete' ? [...ofChild, ...registered.steps] : [...registered.steps, ...ofChild];

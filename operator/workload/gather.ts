@@ -30,6 +30,8 @@ export interface SeenWorkload {
   childIsOurs: boolean;
   /** The child is as it was when it was last applied for this generation. */
   childIsApplied: boolean;
+  /** For how much longer what somebody changes in it again and again is left as it is; 0 or absent where nobody does. */
+  contestedMs?: number;
   /** Of its Job, also if that is gone. */
   end: JobEnd | undefined;
   pods: Pod[];
@@ -55,9 +57,23 @@ export interface WorkloadSources {
   now: () => number;
 }
 
+/** Another controller may never give way, and each round has a receipt and makes pods. After so many, each within `withinMs` of the last, there is one every `everyMs`. */
+const PUT_BACK = { times: 5, withinMs: 5 * 60_000, everyMs: 60_000 };
+
 /** Remembers which generation of the child was left behind for which generation of the Workload, so that drift is seen without comparing specs. */
 export class AppliedChildren {
   readonly #applied = new Map<string, string>();
+  readonly #rounds = boundedCache<{ generation: number; times: number; at: number }>(20_000);
+  /** An apply has changed it. */
+  changed({ metadata }: Workload): void {
+    const [generation, at, last] = [ledgerGeneration(metadata), performance.now(), this.#rounds.get(metadata.uid ?? '')];
+    const isAgain = last?.generation === generation && at - last.at < PUT_BACK.withinMs;
+    this.#rounds.set(metadata.uid ?? '', { generation, times: isAgain ? last.times + 1 : 0, at });
+  }
+  contestedMs({ metadata }: Workload): number {
+    const last = this.#rounds.get(metadata.uid ?? '');
+    return last?.generation === ledgerGeneration(metadata) && last.times >= PUT_BACK.times ? Math.max(0, last.at + PUT_BACK.everyMs - performance.now()) : 0;
+  }
   remember(workload: Workload, child: KubeObject): void {
     this.#applied.set(workload.metadata.uid ?? '', AppliedChildren.#mark(workload, child));
   }
@@ -125,6 +141,7 @@ export async function gather(
     child,
     childIsOurs: child !== undefined && isOwnedBy(child, object),
     childIsApplied: child !== undefined && applied.has(object, child),
+    contestedMs: object.spec.kind === 'Deployment' ? applied.contestedMs(object) : 0,
     end: object.spec.kind === 'Job' ? (child ? endOf(child as Job) : goneJobs.endOf(object)) : undefined,
     pods: own,
     decisions: await decisions.of(own, object.status?.decisions ?? [], MAX_DECISIONS),

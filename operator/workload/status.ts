@@ -8,7 +8,7 @@ import { cureAfterRestore, registrationConditions } from '../reconcile/registrat
 import type { StatusPart, Urgent } from '../reconcile/resourceReconciler.js';
 import { isReady, STARTING, trueCondition, type Deployment, type Pod } from '../../kube/kubeObject.js';
 import { stays } from '../scheduler/decide.js';
-import { CHANGED_TOO_LATE, isChangedTooLate, isNameTaken, NOT_ENFORCED, onLedgerOf, waitsFor } from './decide.js';
+import { CHANGED_TOO_LATE, contested, isChangedTooLate, isNameTaken, NOT_ENFORCED, onLedgerOf, waitsFor } from './decide.js';
 import { MAX_DECISIONS, type SeenWorkload } from './gather.js';
 
 const MAX_MESSAGE = 4_096;
@@ -51,7 +51,7 @@ function hindrance(seen: SeenWorkload): string | undefined {
   if (object.metadata.deletionTimestamp !== undefined && seen.pods.length > 0) return waitsFor(seen);
   if (isNameTaken(seen)) return othersOwn(object.spec.kind, object.metadata);
   if (isChangedTooLate(seen)) return CHANGED_TOO_LATE;
-  const faults = [cutOff(seen), refusal(seen)].filter(Boolean);
+  const faults = [cutOff(seen), contested(seen), refusal(seen)].filter(Boolean);
   if (faults.length > 0) return faults.join('; ');
   const against = preview?.decision === 'refuse' ? preview.message : undefined;
   return waiting(seen) ?? against ?? stuckContainer(seen) ?? idleJob(seen);
@@ -79,6 +79,7 @@ function whyNotReady(seen: SeenWorkload, ready: number): string | undefined {
   if (object.metadata.deletionTimestamp !== undefined) return 'BeingDeleted';
   if (isNameTaken(seen)) return 'NameTaken';
   if (cutOff(seen)) return 'CutOff';
+  if (contested(seen)) return 'Contested';
   // Whoever waits for a Job, as for a migration, waits for its end.
   if (object.spec.kind === 'Job' && ready > 0) return 'NotComplete';
   if (object.spec.kind !== 'Job' && ready >= object.spec.replicas) return isRolledOut(seen) ? undefined : 'RollingOut';

@@ -13,8 +13,9 @@ export function workloadKind(sources: WorkloadSources): ResourceKind<Workload, S
     status,
     failure,
     urgent,
-    applied(object, { applied, released }) {
+    applied(object, { applied, actions, released }) {
       for (const child of applied) sources.applied.remember(object, child);
+      if (applied.length > 0 && actions.length > 0) sources.applied.changed(object);
       if (released) sources.applied.forget(object);
     },
   };
