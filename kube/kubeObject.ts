@@ -110,6 +110,7 @@ export const RESOURCES = {
   LimitRange: resourceType('v1', 'LimitRange', 'limitranges', true),
   Deployment: resourceType('apps/v1', 'Deployment', 'deployments', true),
   ReplicaSet: resourceType('apps/v1', 'ReplicaSet', 'replicasets', true),
+  Rollout: resourceType('argoproj.io/v1alpha1', 'Rollout', 'rollouts', true),
   Job: resourceType('batch/v1', 'Job', 'jobs', true),
   NetworkPolicy: resourceType('networking.k8s.io/v1', 'NetworkPolicy', 'networkpolicies', true),
   PolicyReport: resourceType('wgpolicyk8s.io/v1alpha2', 'PolicyReport', 'policyreports', true),

@@ -27,6 +27,9 @@ rules:
   - apiGroups: [apps]
     resources: [replicasets]
     verbs: [get] # whether another is to come in place of a pod that is being moved
+  - apiGroups: [argoproj.io]
+    resources: [rollouts]
+    verbs: [get] # the same, where that ReplicaSet is of an Argo Rollout
   - apiGroups: [batch]
     resources: [jobs]
     verbs: [get, list, watch, create, patch, delete]

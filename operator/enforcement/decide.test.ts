@@ -59,6 +59,7 @@ describe('decide', () => {
     ['keeps it while it serves', step(apart(moved), 'migrate', [pod('new', { node: null, ready: false })]), { do: 'nothing' }],
     ['keeps one without anti-affinity', step(cutMeanwhile, 'migrate', [pod('new', { node: null, ready: false })]), { do: 'nothing' }],
     ['removes one that is cut off and may hold the volume of the pod in its place', step(claiming(cutMeanwhile), 'migrate', [waitsFor('ContainerCreating')]), { do: 'stop' }],
+    ['at once if it was cut off before its move', step(claiming({ ...moved, metadata: { ...moved.metadata, labels: cutMeanwhile.metadata.labels! } }), 'migrate', [waitsFor('ContainerCreating')]), { do: 'stop' }],
     ['keeps it until it is cut off', step(claiming(moved), 'migrate', [waitsFor('ContainerCreating')]), { do: 'nothing' }],
     ['keeps one without a claim', step(cutMeanwhile, 'migrate', [waitsFor('ContainerCreating')]), { do: 'nothing' }],
     ['keeps it where the other has its volumes and no image', step(claiming(cutMeanwhile), 'migrate', [waitsFor('ImagePullBackOff')]), { do: 'nothing' }],
@@ -190,7 +191,7 @@ describe('an old pod that has none in its place', () => {
     ['goes when its time is up, as is that of the others', late, 'migrate', next(false), { do: 'removeMoved', overdue: ['sibling'] }],
     ['is not left over if it is allowed again', late, 'none', next(false), { do: 'removeMoved', overdue: ['sibling'] }],
   ])('of a ReplicaSet that Argo has shrunk by it %s', (_, old, remedy, other, expected) => {
-    expect(decide({ pod: old, judgement: judged(remedy), region: 'US', neighbours: [old, pod('sibling'), other], now: NOW, wanted: 1, rollout: 'shop' })).toEqual(expected);
+    expect(decide({ pod: old, judgement: judged(remedy), region: 'US', neighbours: [old, pod('sibling'), other], now: NOW, wanted: 1, replacedIn: 'shop' })).toEqual(expected);
   });
 
   it('goes as an orphan that is cut off, whatever its policy asks for by now', () => {

@@ -79,11 +79,11 @@ function isBeingSetUp({ status: { initContainerStatuses = [], containerStatuses 
 const hasClaim = ({ spec }: Pod): boolean => (spec as PodSpecLike).volumes?.some(({ persistentVolumeClaim }) => persistentVolumeClaim) ?? false;
 
 /** Cut off, it serves nobody. It may keep from the pod in its place a volume, the only zone that its anti-affinity leaves, or the quota that a queue waits for. */
-function whyInTheWay({ pod: moved, isOverQuota, isOrphan, now }: Seen, own: readonly Pod[]): string | undefined {
+function whyInTheWay({ pod: moved, isOverQuota, isOrphan }: Seen, own: readonly Pod[]): string | undefined {
   if (!isCut(moved)) return undefined;
   if (isOverQuota) return 'cannot be made, for a quota is used up';
   if (isOrphan) return 'is not known, for it has no ReplicaSet any more';
-  if (hasClaim(moved) && isLate(moved, now) && own.some((one) => stays(one) && isBeingSetUp(one))) return 'does not start, and may wait for its volume';
+  if (hasClaim(moved) && own.some((one) => stays(one) && isBeingSetUp(one))) return 'does not start, and may wait for its volume';
   const waiting = own.filter((one) => stays(one) && one.spec.nodeName === undefined);
   if (waiting.length > 0 && (moved.spec as PodSpecLike).affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.length) return 'must be away from it';
   return waiting.some(({ metadata, spec }) => spec.schedulingGates?.length && !beforeOf(moved).includes(metadata.uid)) ? 'has scheduling gates, which may wait for what it uses' : undefined;
@@ -96,9 +96,9 @@ function podsOf(controller: string, neighbours: readonly Pod[]): { own: Pod[]; u
 }
 
 /** Argo takes each pod that is let go off a ReplicaSet that is being replaced, as one that is not ready, however few serve then. Those of another ReplicaSet are to come instead. */
-function awaitsRollout({ pod, neighbours, rollout, wanted = Infinity }: Seen, controller: string): boolean {
-  if (rollout === undefined || wanted >= beforeOf(pod).length) return false;
-  const isOfRollout = (by: ReturnType<typeof rolledOutBy>) => by?.kind === 'Rollout' && by.name === rollout;
+function awaitsRollout({ pod, neighbours, replacedIn, wanted = Infinity }: Seen, controller: string): boolean {
+  if (replacedIn === undefined || wanted >= beforeOf(pod).length) return false;
+  const isOfRollout = (by: ReturnType<typeof rolledOutBy>) => by?.kind === 'Rollout' && by.name === replacedIn;
   return neighbours.some((one) => stays(one) && !isServing(one) && controllerOf(one)?.uid !== controller && isOfRollout(rolledOutBy(one)));
 }
 

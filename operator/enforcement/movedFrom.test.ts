@@ -18,7 +18,6 @@ function apiWith(objects: Record<string, object | undefined>) {
 it.each([
   ['is gone', undefined, { wanted: 0 }],
   ['is another by now', { ...replicaSet(3), metadata: { uid: 'other' } }, { wanted: 0 }],
-  ['is of an Argo Rollout', { ...replicaSet(3), metadata: { uid: 'rs', ownerReferences: [{ kind: 'Rollout', name: 'shop', controller: true }] } }, { wanted: 3, isOverQuota: false, rollout: 'shop' }],
   ['is held up by a quota', replicaSet(3, failure('pods "a" is forbidden: exceeded quota: pods')), { wanted: 3, isOverQuota: true }],
   ['is held up by something else', replicaSet(3, failure('admission webhook denied the request')), { wanted: 3, isOverQuota: false }],
 ])('a ReplicaSet that %s', async (_, set, told) => expect(await movedFrom(apiWith({ 'shop-1': set }), moved)).toEqual(told));
@@ -33,6 +32,16 @@ it.each([
   ['is gone', undefined, false],
 ])('whether the pod of an empty ReplicaSet is missed, whose Deployment %s', async (_, shop, isMissed) => {
   expect(await movedFrom(apiWith({ 'shop-1': replicaSet(0), shop }), moved)).toEqual({ wanted: 0, isMissed });
+});
+
+it.each([
+  ['stable', undefined],
+  ['newest', undefined],
+  ['between', 'shop'],
+])('whether Argo is replacing the ReplicaSet of the version %s', async (hash, replacedIn) => {
+  const metadata = { uid: 'rs', labels: { 'rollouts-pod-template-hash': hash }, ownerReferences: [{ kind: 'Rollout', name: 'shop', controller: true }] };
+  const api = apiWith({ 'shop-1': { ...replicaSet(3), metadata }, shop: { status: { stableRS: 'stable', currentPodHash: 'newest' } } });
+  expect(await movedFrom(api, moved)).toEqual({ wanted: 3, isOverQuota: false, replacedIn });
 });
 
 it('nobody is known to come in place of an orphan, and nothing is asked of a pod that is not moved', async () => {

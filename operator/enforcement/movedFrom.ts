@@ -3,6 +3,7 @@ import { RUNTIME_LABELS } from '../../api/labels.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
 import { ifThere } from '../../kube/kubeError.js';
 import { RESOURCES, trueCondition, type Deployment, type Pod, type ReplicaSet } from '../../kube/kubeObject.js';
+import { TEMPLATE_HASHES } from '../rolledOutBy.js';
 
 export interface MovedFrom {
   /** How many pods it wants. */
@@ -13,8 +14,8 @@ export interface MovedFrom {
   isOrphan?: boolean;
   /** A ResourceQuota keeps it from making pods. */
   isOverQuota?: boolean;
-  /** Name of the Argo Rollout that it is of. */
-  rollout?: string | undefined;
+  /** Name of the Argo Rollout that is replacing it: it is neither the stable version of that nor the newest. */
+  replacedIn?: string | undefined;
 }
 
 type Api = Pick<KubeApi, 'get'>;
@@ -28,6 +29,12 @@ async function isUnavailable(api: Api, { metadata: { namespace, ownerReferences 
   return replicas !== 0 && strategy?.type !== 'Recreate' && (deployment.status?.conditions ?? []).some(({ type, status }) => type === 'Available' && status === 'False');
 }
 
+async function rolloutReplacing(api: Api, { metadata: { namespace, labels, ownerReferences } }: ReplicaSet): Promise<string | undefined> {
+  const owner = ownerReferences?.find(({ controller, kind }) => controller && kind === 'Rollout');
+  const rollout = owner && (await ifThere(api.get<{ status?: { stableRS?: string; currentPodHash?: string } }>(RESOURCES.Rollout.path(owner.name, namespace))));
+  return rollout && ![rollout.status?.stableRS, rollout.status?.currentPodHash].includes(labels?.[TEMPLATE_HASHES.Rollout]) ? owner.name : undefined;
+}
+
 /** Nothing of a pod that is not being moved. Rejects with KubeError. */
 export async function movedFrom(api: Api, { metadata: { namespace, labels, ownerReferences } }: Pod): Promise<MovedFrom> {
   const from = labels?.[RUNTIME_LABELS.moving];
@@ -36,8 +43,8 @@ export async function movedFrom(api: Api, { metadata: { namespace, labels, owner
   if (!owner) return { isOrphan: true };
   const set = await ifThere(api.get<ReplicaSet>(RESOURCES.ReplicaSet.path(owner.name, namespace)));
   if (set?.metadata.uid !== from) return { wanted: 0 };
-  const rollout = set.metadata.ownerReferences?.find(({ controller, kind }) => controller && kind === 'Rollout')?.name;
-  if (set.spec.replicas === 0) return { wanted: 0, isMissed: await isUnavailable(api, set), rollout };
+  const replacedIn = await rolloutReplacing(api, set);
+  if (set.spec.replicas === 0) return { wanted: 0, isMissed: await isUnavailable(api, set), replacedIn };
   const isOverQuota = trueCondition(set, 'ReplicaFailure')?.message?.includes('exceeded quota') === true;
-  return { wanted: set.spec.replicas, isOverQuota, rollout };
+  return { wanted: set.spec.replicas, isOverQuota, replacedIn };
 }

@@ -42,3 +42,9 @@ it('leaves what somebody gave the Deployment until the Workload states one', asy
   expect(await strategyAfter('patched')).toEqual(rolling(2, 0));
   expect(await strategyAfter('patched', { type: 'RollingUpdate', rollingUpdate: { maxSurge: 0 } })).toEqual(rolling(0, '25%'));
 });
+
+it('is given to a Deployment that is adopted', async () => {
+  await strategyAfter('restored');
+  await api.patch(RESOURCES.Deployment.path('restored', 'default'), 'application/merge-patch+json', { metadata: { ownerReferences: null } });
+  expect(await strategyAfter('restored', RECREATE)).toEqual(RECREATE);
+});

@@ -6,11 +6,11 @@ import type { ChainWriter } from '../ledger/chainWriter.js';
 import { addFinalizer, dropFinalizer } from '../runtime/finalizers.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
 import { isKubeError, KubeError } from '../../kube/kubeError.js';
-import { RESOURCES, type Deployment, type KubeObject, type ResourceType } from '../../kube/kubeObject.js';
+import { RESOURCES, type KubeObject, type ResourceType } from '../../kube/kubeObject.js';
 import { serverSideApply } from '../../kube/serverSideApply.js';
 import { actionOf } from './childDeed.js';
 import type { ChildStep, Outcome, Step, TransactionStep } from './plan.js';
-import { hasOthersTemplate, replaceWhole } from './replaceWhole.js';
+import { hasOthersTemplate, replaceWhole, WHOLE_FIELDS } from './replaceWhole.js';
 
 export type ChildVersion = Pick<ObjectMeta, 'uid' | 'generation'>;
 
@@ -68,9 +68,9 @@ async function applyChild({ api }: Hands, resource: ResourceType, object: KubeOb
     if (!isOurs) throw new KubeError('NameTaken', error.status, othersOwn(resource.kind, object.metadata), { cause: error });
     if (resource === RESOURCES.Job) throw new KubeError(error.code, error.status, `${error.message}; a Job's template cannot be changed: delete the Workload and make a new one`, { cause: error });
     // It may be invalid only with what is there, as a probe of another kind, or the rollingUpdate that Kubernetes gave it.
-    const invalid = (['strategy', 'template'] as const).filter((field) => error.message.includes(`spec.${field}`) && field in (object as Deployment).spec);
+    const invalid = WHOLE_FIELDS.filter((field) => error.message.includes(`spec.${field}`));
     if (invalid.length === 0) throw error;
-    for (const field of invalid) await replaceWhole(api, object, field);
+    await replaceWhole(api, object, invalid);
     return serverSideApply<KubeObject>(api, resource, object);
   }
 }
@@ -107,7 +107,7 @@ async function carryOutStep(hands: Hands, step: Step, resource: ResourceType, ob
       outcome.released = true;
       return;
     case 'apply': {
-      if (step.resource === RESOURCES.Deployment && (await hasOthersTemplate(hands.api, step.object, step.live))) await replaceWhole(hands.api, step.object, 'template').catch(unlessUndeclared);
+      if (step.resource === RESOURCES.Deployment && (await hasOthersTemplate(hands.api, step.object, step.live))) await replaceWhole(hands.api, step.object).catch(unlessUndeclared);
       const now = await applyChild(hands, step.resource, step.object);
       outcome.applied.push(now);
       const before = [step.live?.metadata, hands.lastApplied].filter((one) => one !== undefined && one.uid === now.metadata.uid);

@@ -11,15 +11,18 @@ interface Managed {
 
 const isRolledBack = ({ metadata: { labels, annotations } }: KubeObject): boolean => labels?.[TEMPLATE_MARK] !== annotations?.[TEMPLATE_MARK];
 
-/** An apply has to follow, which makes its fields the operator's again. */
-export async function replaceWhole(api: Pick<KubeApi, 'patch'>, wanted: KubeObject, field: 'template' | 'strategy'): Promise<void> {
+export const WHOLE_FIELDS = ['strategy', 'template'];
+
+/** Those of the fields that it states, in one write. An apply has to follow, which makes its fields the operator's again. */
+export async function replaceWhole(api: Pick<KubeApi, 'patch'>, wanted: KubeObject, fields = WHOLE_FIELDS): Promise<void> {
   const { metadata: { name, namespace }, spec } = wanted as Deployment;
-  const replace = (path: string, value: unknown) =>
-    api.patch<Managed>(RESOURCES.Deployment.path(name, namespace), 'application/json-patch+json', [{ op: 'replace', path, value }], { fieldManager: FIELD_MANAGER, fieldValidation: 'Strict' });
-  const { managedFields = [] } = (await replace(`/spec/${field}`, spec[field])).metadata;
+  const stated = fields.filter((field) => field in spec);
+  const replace = (values: [path: string, value: unknown][]) =>
+    api.patch<Managed>(RESOURCES.Deployment.path(name, namespace), 'application/json-patch+json', values.map(([path, value]) => ({ op: 'replace', path, value })), { fieldManager: FIELD_MANAGER, fieldValidation: 'Strict' });
+  const { managedFields = [] } = (await replace(stated.map((field) => [`/spec/${field}`, spec[field]]))).metadata;
   // No apply takes out what another writer has too, and this very patch counts as one.
-  const kept = managedFields.filter(({ manager, operation, fieldsV1 }) => (manager === FIELD_MANAGER && operation === 'Apply') || !fieldsV1?.['f:spec']?.[`f:${field}`]);
-  await replace('/metadata/managedFields', kept);
+  const kept = managedFields.filter(({ manager, operation, fieldsV1 }) => (manager === FIELD_MANAGER && operation === 'Apply') || !stated.some((field) => fieldsV1?.['f:spec']?.[`f:${field}`]));
+  await replace([['/metadata/managedFields', kept]]);
 }
 
 /** After a rollback, or of one that is adopted. Without our label that is not in the copy of the cluster, which `known` is of. */

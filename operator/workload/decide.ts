@@ -92,7 +92,7 @@ export const onLedgerOf = ({ object, record, registration }: SeenWorkload): Seen
 /** Its Deployment is not put back yet. */
 export const contested = ({ object: { metadata }, childIsApplied, contestedMs }: SeenWorkload): string | undefined =>
   contestedMs && !childIsApplied
-    ? `somebody changes Deployment ${metadata.name} again and again, so it is put back only once a minute: kubectl get deployment ${metadata.name} -o yaml --show-managed-fields says who. Have it change the Workload instead`
+    ? `somebody changes or deletes Deployment ${metadata.name} again and again, so it is put back only once a minute: its managedFields or the audit log say who. Have that change the Workload instead`
     : undefined;
 
 function planChild(seen: SeenWorkload, registered: Plan): Plan {
