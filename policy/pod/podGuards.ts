@@ -45,7 +45,7 @@ export function updateGuards(before: PodLike, after: PodLike): Violation[] {
   const fields = changedKeys(before.spec ?? {}, after.spec ?? {}).filter((field) => !FREE_FIELDS.includes(field));
   const labels = changedKeys(before.metadata?.labels ?? {}, after.metadata?.labels ?? {}).filter((key) => key.startsWith(`${GROUP}/`) || Object.values<string>(LABELS).includes(key));
   const annotations = changedKeys(before.metadata?.annotations ?? {}, after.metadata?.annotations ?? {}).filter((key) => key.startsWith(`${GROUP}/`));
-  const cure = 'change the Workload (or the controller that owns the pod), so that a new pod asks for a new verdict';
+  const cure = 'change the Workload (or the controller that owns the pod), so that a new pod asks for a new verdict; if that controller edits its pods instead, undo the change or delete them';
   const changed = [...fields.map((field) => `spec.${field}`), ...labels.map((key) => `label ${key}`), ...annotations.map((key) => `annotation ${key}`)];
   return changed.map((what) => guard('ChangedAfterAdmission', `${what} was changed after the pod was admitted`, cure));
 }
