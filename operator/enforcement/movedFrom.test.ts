@@ -34,13 +34,23 @@ it.each([
   expect(await movedFrom(apiWith({ 'shop-1': replicaSet(0), shop }), moved)).toEqual({ wanted: 0, isMissed });
 });
 
+const ofRollout = (hash: string, name = 'shop') => ({ ...replicaSet(3), metadata: { uid: 'rs', labels: { 'rollouts-pod-template-hash': hash }, ownerReferences: [{ apiVersion: 'argoproj.io/v1alpha1', kind: 'Rollout', name, controller: true }] } });
+
+it.each([
+  ['shop', 'Forbidden', 'shop'],
+  ['shop', 'Http404', undefined],
+  ['..', 'BadRequest', undefined],
+])('what a ReplicaSet wants is known though its Rollout %s is answered with %s', async (name, code, replacedIn) => {
+  const get = (path: string) => (path.endsWith('/shop-1') ? Promise.resolve(ofRollout('between', name)) : Promise.reject(new KubeError(code, 400, 'no')));
+  expect(await movedFrom({ get } as Pick<KubeApi, 'get'>, moved)).toEqual({ wanted: 3, isOverQuota: false, replacedIn });
+});
+
 it.each([
   ['stable', undefined],
   ['newest', undefined],
   ['between', 'shop'],
 ])('whether Argo is replacing the ReplicaSet of the version %s', async (hash, replacedIn) => {
-  const metadata = { uid: 'rs', labels: { 'rollouts-pod-template-hash': hash }, ownerReferences: [{ kind: 'Rollout', name: 'shop', controller: true }] };
-  const api = apiWith({ 'shop-1': { ...replicaSet(3), metadata }, shop: { status: { stableRS: 'stable', currentPodHash: 'newest' } } });
+  const api = apiWith({ 'shop-1': ofRollout(hash), shop: { status: { stableRS: 'stable', currentPodHash: 'newest' } } });
   expect(await movedFrom(api, moved)).toEqual({ wanted: 3, isOverQuota: false, replacedIn });
 });
 

@@ -1,7 +1,8 @@
 // What the ReplicaSet that a pod is being moved from says now: it may have been scaled, rolled out or deleted since.
 import { RUNTIME_LABELS } from '../../api/labels.js';
+import { OBJECT_NAME } from '../../api/validate/labelSyntax.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
-import { ifThere } from '../../kube/kubeError.js';
+import { ifThere, isKubeError } from '../../kube/kubeError.js';
 import { RESOURCES, trueCondition, type Deployment, type Pod, type ReplicaSet } from '../../kube/kubeObject.js';
 import { TEMPLATE_HASHES } from '../rolledOutBy.js';
 
@@ -30,9 +31,17 @@ async function isUnavailable(api: Api, { metadata: { namespace, ownerReferences 
 }
 
 async function rolloutReplacing(api: Api, { metadata: { namespace, labels, ownerReferences } }: ReplicaSet): Promise<string | undefined> {
-  const owner = ownerReferences?.find(({ controller, kind }) => controller && kind === 'Rollout');
-  const rollout = owner && (await ifThere(api.get<{ status?: { stableRS?: string; currentPodHash?: string } }>(RESOURCES.Rollout.path(owner.name, namespace))));
-  return rollout && ![rollout.status?.stableRS, rollout.status?.currentPodHash].includes(labels?.[TEMPLATE_HASHES.Rollout]) ? owner.name : undefined;
+  const owner = ownerReferences?.find(({ controller, apiVersion, kind }) => controller && apiVersion === RESOURCES.Rollout.apiVersion && kind === 'Rollout');
+  if (!owner || !OBJECT_NAME.test(owner.name)) return undefined;
+  try {
+    const { status } = await api.get<{ status?: { stableRS?: string; currentPodHash?: string } }>(RESOURCES.Rollout.path(owner.name, namespace));
+    return [status?.stableRS, status?.currentPodHash].includes(labels?.[TEMPLATE_HASHES.Rollout]) ? undefined : owner.name;
+  } catch (error) {
+    // Without the right to ask, it may be. Where the kind is not defined, the 404 has no reason.
+    if (isKubeError(error, 'Forbidden')) return owner.name;
+    if (isKubeError(error, 'NotFound', 'Http404')) return undefined;
+    throw error;
+  }
 }
 
 /** Nothing of a pod that is not being moved. Rejects with KubeError. */

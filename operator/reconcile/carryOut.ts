@@ -107,7 +107,9 @@ async function carryOutStep(hands: Hands, step: Step, resource: ResourceType, ob
       outcome.released = true;
       return;
     case 'apply': {
-      if (step.resource === RESOURCES.Deployment && (await hasOthersTemplate(hands.api, step.object, step.live))) await replaceWhole(hands.api, step.object).catch(unlessUndeclared);
+      // A rollback leaves the strategy as it is.
+      const fields = step.live?.metadata.ownerReferences?.length ? ['template'] : WHOLE_FIELDS;
+      if (step.resource === RESOURCES.Deployment && (await hasOthersTemplate(hands.api, step.object, step.live))) await replaceWhole(hands.api, step.object, fields).catch(unlessUndeclared);
       const now = await applyChild(hands, step.resource, step.object);
       outcome.applied.push(now);
       const before = [step.live?.metadata, hands.lastApplied].filter((one) => one !== undefined && one.uid === now.metadata.uid);

@@ -14,7 +14,7 @@ const isRolledBack = ({ metadata: { labels, annotations } }: KubeObject): boolea
 export const WHOLE_FIELDS = ['strategy', 'template'];
 
 /** Those of the fields that it states, in one write. An apply has to follow, which makes its fields the operator's again. */
-export async function replaceWhole(api: Pick<KubeApi, 'patch'>, wanted: KubeObject, fields = WHOLE_FIELDS): Promise<void> {
+export async function replaceWhole(api: Pick<KubeApi, 'patch'>, wanted: KubeObject, fields: readonly string[]): Promise<void> {
   const { metadata: { name, namespace }, spec } = wanted as Deployment;
   const stated = fields.filter((field) => field in spec);
   const replace = (values: [path: string, value: unknown][]) =>
