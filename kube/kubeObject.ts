@@ -38,6 +38,8 @@ export interface Pod extends KubeObject {
 export const STARTING: readonly (string | undefined)[] = ['ContainerCreating', 'PodInitializing'];
 export const isReady = ({ status }: Pod): boolean => status?.conditions?.some(({ type, status: is }) => type === 'Ready' && is === 'True') ?? false;
 
+export const controllerOf = ({ metadata }: KubeObject) => metadata.ownerReferences?.find(({ controller }) => controller);
+
 export interface Node extends KubeObject {
   spec?: { taints?: { key: string; value?: string; effect: string }[]; unschedulable?: boolean };
   status?: { conditions?: PodCondition[]; allocatable?: Record<string, string>; nodeInfo?: { bootID?: string } };

@@ -1,6 +1,6 @@
 // Decides the next step for a running pod whose judgement calls for one: move it, cut it off, remove it, or let it be. Pure.
 import { isCut, RUNTIME_LABELS } from '../../api/labels.js';
-import { isReady, STARTING, type Pod } from '../../kube/kubeObject.js';
+import { controllerOf, isReady, STARTING, type Pod } from '../../kube/kubeObject.js';
 import { byText } from '../../policy/compiledPolicySet.js';
 import type { PodSpecLike } from '../../policy/pod/podLike.js';
 import { annotationBytesOf, bytesOfAnnotations, DELETION_COST, reachesNode } from '../podCopy.js';
@@ -56,7 +56,6 @@ export interface Seen extends MovedFrom {
 }
 
 const nothing = (why: string): Step => ({ do: 'nothing', why });
-const controllerOf = ({ metadata }: Pod) => metadata.ownerReferences?.find(({ controller }) => controller);
 const isServing = (pod: Pod) => pod.metadata.deletionTimestamp === undefined && pod.status?.phase === 'Running' && isReady(pod);
 
 export const isViolating = ({ remedy }: Judgement) => remedy !== 'none' && remedy !== 'report';

@@ -1,6 +1,6 @@
 // What the obligation `notify` tells its recipient: that a workload's data may flow from one region to another under a rule. Pure.
 import { createHash } from 'node:crypto';
-import type { Pod } from '../../kube/kubeObject.js';
+import { controllerOf, type Pod } from '../../kube/kubeObject.js';
 import { workloadKeyOf } from '../informers.js';
 import { rolledOutBy } from '../rolledOutBy.js';
 
@@ -28,11 +28,11 @@ export interface Notice {
 }
 
 export function senderOf(pod: Pod, admitted: number): Sender {
-  const { namespace, name, uid: podUid, ownerReferences } = pod.metadata;
+  const { namespace, name, uid: podUid } = pod.metadata;
   const its = { namespace, podUid, admitted };
   const workload = workloadKeyOf(pod)?.slice(namespace.length + 1);
   if (workload !== undefined) return { ...its, kind: 'Workload', name: workload };
-  const owner = ownerReferences?.find(({ controller }) => controller);
+  const owner = controllerOf(pod);
   return { ...its, kind: owner?.kind ?? 'Pod', name: owner?.name ?? name, ...rolledOutBy(pod) };
 }
 

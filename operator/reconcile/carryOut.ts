@@ -10,7 +10,7 @@ import { RESOURCES, type KubeObject, type ResourceType } from '../../kube/kubeOb
 import { serverSideApply } from '../../kube/serverSideApply.js';
 import { actionOf } from './childDeed.js';
 import type { ChildStep, Outcome, Step, TransactionStep } from './plan.js';
-import { hasOthersTemplate, replaceWhole, WHOLE_FIELDS } from './replaceWhole.js';
+import { fieldsOfOthers, replaceWhole, WHOLE_FIELDS } from './replaceWhole.js';
 
 export type ChildVersion = Pick<ObjectMeta, 'uid' | 'generation'>;
 
@@ -107,9 +107,8 @@ async function carryOutStep(hands: Hands, step: Step, resource: ResourceType, ob
       outcome.released = true;
       return;
     case 'apply': {
-      // A rollback leaves the strategy as it is.
-      const fields = step.live?.metadata.ownerReferences?.length ? ['template'] : WHOLE_FIELDS;
-      if (step.resource === RESOURCES.Deployment && (await hasOthersTemplate(hands.api, step.object, step.live))) await replaceWhole(hands.api, step.object, fields).catch(unlessUndeclared);
+      const fields = step.resource === RESOURCES.Deployment ? await fieldsOfOthers(hands.api, step.object, step.live) : [];
+      if (fields.length > 0) await replaceWhole(hands.api, step.object, fields).catch(unlessUndeclared);
       const now = await applyChild(hands, step.resource, step.object);
       outcome.applied.push(now);
       const before = [step.live?.metadata, hands.lastApplied].filter((one) => one !== undefined && one.uid === now.metadata.uid);

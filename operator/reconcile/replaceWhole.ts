@@ -25,13 +25,13 @@ export async function replaceWhole(api: Pick<KubeApi, 'patch'>, wanted: KubeObje
   await replace([['/metadata/managedFields', kept]]);
 }
 
-/** After a rollback, or of one that is adopted. Without our label that is not in the copy of the cluster, which `known` is of. */
-export async function hasOthersTemplate(api: Pick<KubeApi, 'get'>, wanted: KubeObject, known: KubeObject | undefined): Promise<boolean> {
+/** The template after a rollback, which leaves the strategy as it is; all of one that is adopted. Without our label that is not in the copy of the cluster, which `known` is of. */
+export async function fieldsOfOthers(api: Pick<KubeApi, 'get'>, wanted: KubeObject, known: KubeObject | undefined): Promise<string[]> {
   const { metadata: { name, namespace }, spec } = wanted as Deployment;
   const live = known ?? (await api.get<KubeObject>(RESOURCES.Deployment.path(name, namespace)).catch((error: unknown) => {
     if (!isKubeError(error, 'NotFound')) throw error;
   }));
-  if (!live) return false;
-  if ((live.metadata.ownerReferences ?? []).length > 0) return known !== undefined && isRolledBack(known);
-  return isDeepStrictEqual((live as Deployment).spec['selector'], spec['selector']);
+  if (!live) return [];
+  if ((live.metadata.ownerReferences ?? []).length > 0) return known !== undefined && isRolledBack(known) ? ['template'] : [];
+  return isDeepStrictEqual((live as Deployment).spec['selector'], spec['selector']) ? WHOLE_FIELDS : [];
 }

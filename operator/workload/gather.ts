@@ -10,7 +10,7 @@ import { ledgerGeneration } from '../ledger/ledgerGeneration.js';
 import type { Refused } from '../ledger/refusalMemory.js';
 import type { Informer } from '../../kube/informer.js';
 import { KubeError } from '../../kube/kubeError.js';
-import { keyOf, type Deployment, type Job, type KubeObject, type Pod } from '../../kube/kubeObject.js';
+import { controllerOf, keyOf, type Deployment, type Job, type KubeObject, type Pod } from '../../kube/kubeObject.js';
 import { endOf, isOwnedBy, type JobEnd } from './child.js';
 import { dataOf, hashOfTemplate } from './podTemplate.js';
 import { previewVerdict } from './previewVerdict.js';
@@ -93,7 +93,7 @@ export class GoneJobs {
   readonly #ends = boundedCache<JobEnd>(10_000);
   /** Whoever may edit it can give it an owner of any uid; Kubernetes makes UUIDs. */
   remember(job: Job): void {
-    const [end, owner] = [endOf(job), job.metadata.ownerReferences?.find(({ controller }) => controller)];
+    const [end, owner] = [endOf(job), controllerOf(job)];
     if (end && owner && owner.uid.length <= UID_LENGTH) this.#ends.set(`${keyOf(job)} ${owner.uid}`, end);
   }
   endOf(workload: Workload): JobEnd | undefined {
