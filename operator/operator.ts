@@ -30,6 +30,7 @@ import { reportOf } from './node/decide.js';
 import { heldByOthers } from './node/heldByOthers.js';
 import { LostNodes } from './node/lostNodes.js';
 import { isOutline } from './podCopy.js';
+import { RefusedRequests } from './refusedRequests.js';
 import { ServiceTable } from './resolver/serviceTable.js';
 import { UsageSampler } from './metering/usageSampler.js';
 import { describeError } from '../kube/describeError.js';
@@ -160,6 +161,8 @@ export class Operator {
       this.#watch.block();
       this.#lostNodes.block(block);
     });
+    const refused = new RefusedRequests(pod, events);
+    this.#feed.onReceipt((predicate) => refused.receipt(predicate));
     this.#followCluster();
     this.#followChain();
   }

@@ -111,6 +111,20 @@ describe('kubectl enc explain', () => {
   });
 
   it.each([
+    ['its own selector', { spec: { selector: { matchLabels: { app: 'canary' } } } }, 'app=canary'],
+    ['that of the Deployment that it refers to', { spec: {}, status: { selector: 'app=referred' } }, 'app=referred'],
+  ])('explains the pods of an Argo Rollout by %s', async (_name, rollout, selector) => {
+    more = { '/apis/argoproj.io/v1alpha1/namespaces/shop/rollouts/cart': rollout };
+    expect((await explain('rollout.argoproj.io/cart')).text).toMatch(/^Pod shop\/cart-a is Running/);
+    expect(asked).toContain(`/api/v1/namespaces/shop/pods?labelSelector=${encodeURIComponent(selector)}`);
+  });
+
+  it('takes no pods for those of a Rollout that has no selector yet', async () => {
+    more = { '/rollouts/cart': { spec: {} } };
+    expect(await explain('rollout/cart')).toEqual({ exitCode: 1, text: 'Rollout shop/cart selects no pods yet; see its status' });
+  });
+
+  it.each([
     ['is placed', 'bare', /^Pod shop\/bare is Running .*^verdict +allow.*^later verdict +refuse, Green \(CREATE of another pod of this name/ms],
     ['exists', 'live', /^Pod shop\/live: allowed .*^later verdict/ms],
     ['was asked for last, where none is left', 'gone', /^Pod shop\/gone was refused/],
@@ -147,7 +161,7 @@ describe('kubectl enc explain', () => {
     ['a controller that the cluster does not have', 'deployment/none', 1, /there is no Deployment shop\/none in the cluster/],
     ['an object the chain does not know', 'pod/none', 1, /the chain has no receipt about Pod shop\/none; is its name and namespace right/],
     ['a controller without a name', 'deploy/', 2, /"" is no object name/],
-    ['an unknown kind', 'cron/x', 2, /"cron" is no kind; write KIND\/NAME with one of deployment, statefulset, .*, cronjob, pod/],
+    ['an unknown kind', 'cron/x', 2, /"cron" is no kind; write KIND\/NAME with one of deployment, statefulset, .*, cronjob, rollout, pod/],
   ])('refuses %s', async (_name, object, exitCode, message) => {
     expect(await explain(object)).toEqual({ exitCode, text: expect.stringMatching(message) as string });
   });

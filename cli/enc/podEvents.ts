@@ -33,7 +33,7 @@ export async function podEventsOf(cluster: ClusterReader, { kind: owner, namespa
   // A Deployment's ReplicaSets and a CronJob's Jobs have one more part in their names; web-admin-5d is not of web.
   const made = owner === 'CronJob' ? 'Job' : 'ReplicaSet';
   const failed = (await newestFirst('FailedCreate')).filter(({ involvedObject: { kind, name: maker } }) => maker === name || (kind === made && maker.slice(0, maker.lastIndexOf('-')) === name));
-  const moves = ['Workload', 'Deployment', 'ReplicaSet'].includes(owner) ? await newestFirst('Migrated') : [];
+  const moves = ['Workload', 'Deployment', 'Rollout', 'ReplicaSet'].includes(owner) ? await newestFirst('Migrated') : [];
   const moved = moves.map(({ involvedObject }) => involvedObject.name).filter((pod) => pod.startsWith(name) && GENERATED.test(pod.slice(name.length)));
   const failure = failed.find((event) => receiptOf(event) === undefined);
   return {

@@ -111,6 +111,14 @@ describe('on the live cluster', () => {
     expect(await withStory(stack, (story) => story.certified(decision.recorded.receiptId))).toMatchObject({ id: decision.recorded.receiptId });
   });
 
+  it("an event on a pod tells that a controller's edit of it was refused", () => withStory(stack, async ({ kubectl }) => {
+    const { name } = (await getJson<{ items: RunningPod[] }>(kubectl, ['pods', '-n', 'payments', '--field-selector=status.phase=Running']))!.items[0]!.metadata;
+    const controller = 'system:serviceaccount:payments:editor';
+    expect(await kubectl(['annotate', 'pod', name, '-n', 'payments', 'enc.metanode.io/other=1', `--as=${controller}`, '--as-group=system:masters'])).toMatchObject({ code: 1 });
+    const told = () => must(kubectl, ['events', '-n', 'payments', `--for=pod/${name}`, '--types=Warning']);
+    await expect.poll(told, { timeout: 30_000 }).toMatch(new RegExp(`RequestRefused .*UPDATE by ${controller}: .*annotation enc.metanode.io/other was changed`));
+  }));
+
   it('the receipt of a pod that ends says what its kubelet measured of it, and nothing that it did not', () => withStory(stack, async ({ kubectl, enc }) => {
     const pods = await getJson<{ items: RunningPod[] }>(kubectl, ['pods', '-n', 'payments', '--field-selector=status.phase=Running']);
     const receiptsOf = async ({ metadata }: RunningPod) =>

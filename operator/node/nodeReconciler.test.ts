@@ -124,6 +124,14 @@ it('whose kubelet changes it all the time is reported so often a minute, but at 
   expect(known().ready).toBe(false);
 });
 
+it('is reported as soon as the validators answer again, however often it was tried', async () => {
+  const send = vi.fn().mockRejectedValue(new Error('nobody answers'));
+  const { pass } = reconciling({ chain: { send } });
+  for (let tries = 0; tries < 20; tries++) await expect(pass()).rejects.toThrow('nobody answers');
+  send.mockResolvedValue({ outcome: 'applied', transactionId: 't' });
+  expect(await pass()).toEqual(expect.objectContaining({ receiptId: 't' }));
+});
+
 it('that was reported as often as it may be is reported at once when it is cordoned', async () => {
   let [changes, unschedulable] = [0, false];
   const { pass, known } = reconciling({ protocol: 2, node: () => ({ ...MEASURED, metadata: { ...MEASURED.metadata, labels: { ...MEASURED.metadata.labels, disk: String(changes) } }, spec: { unschedulable } }) });

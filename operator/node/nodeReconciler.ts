@@ -92,11 +92,11 @@ export class NodeReconciler implements Reconciler {
     const { name } = report;
     const waitMs = canWait ? this.#toldOfOthers.getRemainingTTL(name) : 0;
     if (waitMs > 0) return { quiet: 'what others hold of it was told a moment ago', againMs: waitMs };
-    const reports = this.#reports.get(name) ?? 0;
-    if (reports >= MOST_REPORTS && !closes(record, report)) return { quiet: 'it changes all the time', againMs: this.#reports.getRemainingTTL(name) };
-    this.#reports.set(name, reports + 1);
+    const reports = () => this.#reports.get(name) ?? 0;
+    if (reports() >= MOST_REPORTS && !closes(record, report)) return { quiet: 'it changes all the time', againMs: this.#reports.getRemainingTTL(name) };
     const { chain } = this.sources;
     const { outcome, code, reason, transactionId } = await chain.send('node.report', report);
+    this.#reports.set(name, reports() + 1);
     if (outcome !== 'applied') throw new NodeReportRefused(code, reason);
     if (canWait) this.#toldOfOthers.set(report.name, true);
     await chain.send('reconcile.report', {

@@ -65,6 +65,16 @@ it('is removed once, though the watch has it still; and is sent again when a bac
   expect(send.mock.calls.map(([type]) => type)).toEqual(['policy.remove', 'reconcile.report', 'policy.put', 'reconcile.report']);
 });
 
+it('has one receipt of its release, also where the finalizer of another holds it', async () => {
+  const { object, reconciler, reports } = stand();
+  Object.assign(object.metadata, { deletionTimestamp: 'now', finalizers: [FINALIZER, 'example.org/other'] });
+  await reconciler.reconcile('p');
+  object.metadata.finalizers = ['example.org/other'];
+  await reconciler.reconcile('p');
+  expect(reports).toMatchObject([{ reason: 'released' }]);
+  expect(object.status).toMatchObject({ observedGeneration: 1, latestReceipt: { id: 't' } });
+});
+
 it('is stalled while the API server refuses its generation, and no longer once a pass has ended', async () => {
   const { object, reconciler } = stand();
   const types = () => object.status?.conditions?.filter(({ status }) => status === 'True').map(({ type }) => type);

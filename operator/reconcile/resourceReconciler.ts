@@ -212,9 +212,10 @@ export class ResourceReconciler<R extends Resource, Seen> implements Reconciler 
     return memory;
   }
 
-  #forget(key: string, { metadata: { uid = '' } }: R): PassResult {
+  #forget(key: string, { metadata: { uid = '', finalizers = [] } }: R): PassResult {
     const receiptId = this.#memory.get(uid)?.receipt?.id;
-    this.#memory.delete(uid);
+    // One that others hold has another pass, for its status.
+    if (finalizers.length <= 1) this.#memory.delete(uid);
     this.#writer.forget(uid);
     this.refusals.forget(key);
     return receiptId === undefined ? {} : { receiptId };
