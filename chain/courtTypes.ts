@@ -130,6 +130,10 @@ export interface CaseRecord {
   held: number;
   /** How much of it came from stake, at most; since protocol version 2. */
   heldStake?: number;
+  /** µBPI that could have been awarded against an account when it was sued, which nothing lowers afterwards; since protocol version 2. */
+  cap?: number;
+  /** µBPI of the final award that the respondent did not have; since protocol version 2. */
+  unpaid?: number;
   /** Of the TPM that attested the node which is to be removed, when the case was opened; since protocol version 2. */
   keyHash?: string;
   decisions: CourtDecision[];

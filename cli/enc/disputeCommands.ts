@@ -161,7 +161,7 @@ export function caseTable(found: readonly CaseRecord[]): string {
   return table([['ID', 'CATEGORY', 'REMEDY', 'STATE', 'TIER', 'DECISION', 'UNTIL'], ...rows]);
 }
 
-export function caseText({ id, category, claimant, respondent, remedy, subject, amount, claim, state, tier, deadline, panel, evidence, held, decisions }: CaseRecord, texts: ReadonlyMap<string, string> = new Map(), appeals: readonly string[] = []): string {
+export function caseText({ id, category, claimant, respondent, remedy, subject, amount, claim, state, tier, deadline, panel, evidence, held, unpaid, decisions }: CaseRecord, texts: ReadonlyMap<string, string> = new Map(), appeals: readonly string[] = []): string {
   const head = facts([
     ['case', id],
     ['category', category],
@@ -170,7 +170,7 @@ export function caseText({ id, category, claimant, respondent, remedy, subject, 
     ['remedy', `${remedy}${subject && ` of ${subject}`}${amount > 0 ? `, ${formatAmount(amount)}` : ''}`],
     ['claim', claim],
     ['state', `${state} in tier ${tier}${state === 'Closed' ? '' : ` until ${timeOf(deadline)}`}`],
-    ['held', formatAmount(held)],
+    unpaid ? ['unpaid', `${formatAmount(unpaid)} of the award, for the respondent had no more`] : ['held', formatAmount(held)],
     ['panel', panel.map((member) => `${member.account.slice(0, 16)} (${ballotState(member)}${member.ballot && member.ballot.award > 0 ? ` ${formatAmount(member.ballot.award)}` : ''})`).join(', ') || 'none'],
   ]);
   const filed = evidence.map(({ type, by, shows, hash }) => `\n  ${type} by ${by === '' ? 'the ledger' : by.slice(0, 16)}: ${oneLine(texts.get(hash) ?? shows)}`).join('');

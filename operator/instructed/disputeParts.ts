@@ -17,9 +17,9 @@ const timeOf = (ms: number) => new Date(ms).toISOString();
 function ready({ record }: Seen): ConditionInput {
   const type = 'Ready';
   if (!record) return { type, status: 'False', reason: 'NotOnTheChain', message: 'it is not on the chain' };
-  const { state, tier, deadline, decisions } = record;
+  const { state, tier, deadline, decisions, unpaid } = record;
   const last = decisions.at(-1);
-  if (state === 'Closed') return { type, status: 'True', reason: last?.decision ?? 'Closed', message: `final: ${last?.reason ?? 'no decision was needed'}` };
+  if (state === 'Closed') return { type, status: 'True', reason: last?.decision ?? 'Closed', message: `final: ${last?.reason ?? 'no decision was needed'}${unpaid ? `; ${formatAmount(unpaid)} of the award were not paid, for the respondent had no more` : ''}` };
   const message = state === 'Decided' ? `${last!.decision} in tier ${last!.tier}: ${last!.reason}; it can be appealed until ${timeOf(deadline)}` : `${state} in tier ${tier} until ${timeOf(deadline)}`;
   return { type, status: 'False', reason: state, message };
 }

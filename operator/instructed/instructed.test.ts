@@ -124,6 +124,14 @@ describe('a Dispute', () => {
     expect(await pass(kind(), object)).toMatchObject({ sent: [], conditions: ['Accepted=False/FilingNotTaken', 'Ready=False/Evidence'] });
   });
 
+  it('says how much of the award was not paid', async () => {
+    const { object, caseId } = signedDispute(ledger.genesis.chainId);
+    await pass(kind(), object);
+    const seen = await kind().gather(object, () => undefined);
+    const { conditions } = disputeParts.status({ ...seen, record: { ...ledger.case(caseId), state: 'Closed', unpaid: 3_000_000 } });
+    expect(conditions[1]!.message).toContain('3 BPI of the award were not paid');
+  });
+
   it('takes the filings of others behind one that the validators take for no block', async () => {
     const { chainId, object, caseId } = signedDispute(ledger.genesis.chainId);
     await pass(kind(), object);

@@ -151,7 +151,7 @@ function withinCap(state: Overlay, block: BlockContext, record: CaseRecord, deci
   const isNetwork = record.respondent === NETWORK;
   if (decision.award === 0 || (!isNetwork && protocolAt(state, block.height) < 2)) return decision;
   const before = isNetwork ? [] : record.decisions.map(({ award }) => award);
-  const cap = Math.max(liabilityCap(state, block, record), ...before);
+  const cap = Math.max(liabilityCap(state, block, record), record.cap ?? 0, ...before);
   if (decision.award <= cap) return decision;
   return { ...decision, award: cap, reason: `${decision.reason}; the award of ${formatAmount(decision.award)} is limited to ${formatAmount(cap)} (10.2)` };
 }
@@ -164,9 +164,10 @@ function isBetterFor(account: string, { claimant, decisions }: CaseRecord): bool
 
 /** The deposit of whoever lost pays the arbitrators who gave a ballot; where it left none, its balance does. What that lacks is since version 2 taken of the winner's deposit. */
 function settleDeposits(state: Overlay, block: BlockContext, record: CaseRecord): CaseRecord {
-  const ballots = record.panel.filter(({ ballot }) => ballot !== null).map(({ account }) => account);
-  const { decision } = record.decisions.at(-1)!;
+  const { decision, for: upheld, against } = record.decisions.at(-1)!;
   const isNew = protocolAt(state, block.height) >= 2;
+  // Since version 2 ballots that were too few to decide cost nobody anything, as those of the panels before.
+  const ballots = isNew && upheld + against === 0 ? [] : record.panel.filter(({ ballot }) => ballot !== null).map(({ account }) => account);
   const [{ account, amount, stake = 0 } = { account: NETWORK, amount: 0 }] = record.deposits;
   // Whoever left one wanted another decision than the last, and has it back also when nobody heard the case. In version 1 it went by who was the claimant.
   const isBack = isNew ? isBetterFor(account, record) || ballots.length === 0 : (account === record.claimant) === (decision === 'Upheld');

@@ -23,7 +23,7 @@ import { arbitratorOperations } from './arbitrators.js';
 import { CASE_DUE, caseObject, caseOf, countBallots, enter, LAST_TIER, newCase, startReveal, writeCase } from './caseLife.js';
 import { proposalIdOf, slashIdOf } from './enforcement.js';
 import { fileEvidence } from './evidence.js';
-import { NETWORK } from './liabilityCap.js';
+import { liabilityCap, NETWORK } from './liabilityCap.js';
 import { decideSmallClaim } from './smallClaims.js';
 
 type Open = Operation<'case.open'>;
@@ -45,7 +45,7 @@ function open({ id, payload, body: { sender }, state, block }: Open): Effect {
   if (remedy === 'ReverseSlash') appealSlash(state, block, slashIdOf({ subject }), { caseId: id, appellant: sender });
   const claimed = remedy === 'ReverseSlash' ? slashOf(state, slashIdOf({ subject })).amount : amount;
   const opened = newCase(block, { id, category, claimant: sender, respondent, remedy, subject, amount: claimed, claim, tier: 1, deposits: [{ account: sender, amount: deposit }] });
-  const filed = payload.evidence.reduce<CaseRecord>((record, evidence) => ({ ...record, evidence: fileEvidence(state, block, record, evidence, sender) }), { ...opened, ...tpmOf(state, block, payload) });
+  const filed = payload.evidence.reduce<CaseRecord>((record, evidence) => ({ ...record, evidence: fileEvidence(state, block, record, evidence, sender) }), { ...opened, ...tpmOf(state, block, payload), ...capOf(state, block, opened) });
   const decided = decideSmallClaim(state, block, filed, payload.evidence);
   if (decided) {
     const { decision, award, reason } = decided.decisions.at(-1)!;
@@ -59,6 +59,12 @@ function open({ id, payload, body: { sender }, state, block }: Open): Effect {
 function tpmOf(state: Overlay, { height }: BlockContext, { remedy, subject }: Open['payload']): Pick<CaseRecord, 'keyHash'> {
   const keyHash = remedy === 'RemoveNode' && subject.startsWith('node/') && protocolAt(state, height) >= 2 ? state.read<NodeRecord>(subject)?.attested?.keyHash : undefined;
   return keyHash === undefined ? {} : { keyHash };
+}
+
+/** The respondent could lower it by committing nodes for a day, and so does what an award takes of its stake for now. */
+function capOf(state: Overlay, block: BlockContext, record: CaseRecord): Pick<CaseRecord, 'cap'> {
+  const isKept = record.remedy === 'Compensation' && record.respondent !== NETWORK && protocolAt(state, block.height) >= 2;
+  return isKept ? { cap: Math.min(record.amount, liabilityCap(state, block, record)) } : {};
 }
 
 /** What each remedy asks of a case. */
@@ -172,7 +178,7 @@ function appeal({ payload: { caseId, grounds }, body: { sender }, state, block }
   move(state, { balance: sender }, 'escrow', deposit - fromHeld);
   const stake = Math.max(0, Math.min(record.heldStake ?? 0, record.held) - (record.held - fromHeld));
   const raised: CaseRecord = { ...record, tier: tier + 1, draws: 0, held: record.held - fromHeld, deposits: [{ account: sender, amount: deposit, ...(stake > 0 ? { stake } : {}) }] };
-  const entered = enter(state, block, raised, 'Evidence', block.timestamp + block.parameters.evidenceMs);
+  const entered = enter(state, block, isNew ? { ...raised, panel: [] } : raised, 'Evidence', block.timestamp + block.parameters.evidenceMs);
   return applied('Appealed', `case ${caseId} goes to tier ${entered.tier} (${grounds}); ${formatAmount(deposit)} are deposited`, { tier: entered.tier });
 }
 

@@ -92,9 +92,12 @@ function holdAward(state: Overlay, block: BlockContext, record: CaseRecord, awar
 }
 
 /** Since version 2 with what was missing: an appeal may have been paid from it. */
-function payAward(state: Overlay, block: BlockContext, record: CaseRecord): void {
-  const { held } = protocolAt(state, block.height) < 2 ? record : holdAward(state, block, record, record.decisions.at(-1)!.award);
+function payAward(state: Overlay, block: BlockContext, record: CaseRecord): Pick<CaseRecord, 'unpaid'> {
+  const { award } = record.decisions.at(-1)!;
+  const isNew = protocolAt(state, block.height) >= 2;
+  const { held } = isNew ? holdAward(state, block, record, award) : record;
   move(state, 'escrow', record.claimant === NETWORK ? { pool: 'insurance' } : { balance: record.claimant }, held);
+  return isNew && held < award ? { unpaid: award - held } : {};
 }
 
 /** When no appeal is possible any more. */
@@ -102,8 +105,7 @@ export function enforceForGood(state: Overlay, block: BlockContext, record: Case
   const upheld = isUpheld(record);
   switch (record.remedy) {
     case 'Compensation':
-      payAward(state, block, record);
-      break;
+      return { ...record, ...payAward(state, block, record), held: 0 };
     case 'ReverseSlash': {
       const { id, state: stands } = slashOf(state, slashIdOf(record));
       if (stands === 'Appealed') (upheld ? () => reverse(state, id) : () => finaliseSlash(state, block, id))();

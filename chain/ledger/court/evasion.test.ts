@@ -11,8 +11,8 @@ import { nodeCommit } from '../testing/samplePayloads.js';
 import { BPI, keyOf } from '../testing/testGenesis.js';
 
 let chain: GovernedChain;
-function begin(protocol = 2): void {
-  chain = new GovernedChain(governedGenesis({ protocol }));
+function begin(protocol = 2, parameters = {}): void {
+  chain = new GovernedChain(governedGenesis({ protocol, economy: { ...governedGenesis().economy!, parameters } }));
   chain.registerArbitrators();
 }
 beforeEach(() => begin());
@@ -39,6 +39,64 @@ it('stake on its way out pays an award that its owner has spent on appeals', () 
   }
   // But fees.
   expect(chain.account('bank').balance - balance).toBeGreaterThan(119 * BPI);
+});
+
+it.each([{ evidenceMs: 15 * DAY }, { appealWindowMs: 2 * DAY, unbondingMs: 2 * DAY }])('stake that is withdrawn after the lawsuit waits for a step that takes longer than that, as with %j', (parameters) => {
+  begin(2, parameters);
+  const caseId = open({ amount: 900 * BPI }).transactionId;
+  chain.run('owner-a', 'stake.unbond', { amount: 1_000 * BPI });
+  chain.pass(chain.case(caseId).deadline - chain.header.timestamp - DAY / 2);
+  giveAway('owner-a');
+  hear(caseId, 900 * BPI);
+  expect(chain.case(caseId).held).toBe(900 * BPI);
+  close(caseId);
+  chain.pass(2 * DAY);
+  expect(Math.round(chain.account('owner-a').balance / BPI)).toBe(100);
+});
+
+it("another's lawsuit keeps no stake", () => {
+  begin(2, { evidenceMs: 15 * DAY });
+  open({ respondent: of('owner-b') });
+  chain.run('owner-a', 'stake.unbond', { amount: 1_000 * BPI });
+  const { balance } = chain.account('owner-a');
+  chain.pass(14 * DAY);
+  expect(chain.account('owner-a').balance - balance).toBeGreaterThan(999 * BPI);
+});
+
+describe('the upper limit of an award is not lowered', () => {
+  const awarded = (caseId: string) => chain.case(caseId).decisions.at(-1)!.award / BPI;
+  beforeEach(() => {
+    chain.run('owner-a', 'node.commit', nodeCommit('a'));
+    giveAway('owner-a');
+  });
+
+  it('by nodes that the respondent commits once it is sued', () => {
+    const caseId = open({ subject: 'node/a', amount: 2_000 * BPI }).transactionId;
+    expect(chain.run('owner-a', 'node.commit', nodeCommit('b')).outcome).toBe('applied');
+    hear(caseId, 2_000 * BPI);
+    expect(awarded(caseId)).toBe(1_000);
+  });
+
+  it('by what the tier before took of the stake', () => {
+    const caseId = open({ amount: 900 * BPI }).transactionId;
+    hear(caseId, 600 * BPI);
+    appeal(caseId, 'bank');
+    hear(caseId, 900 * BPI);
+    expect([awarded(caseId), chain.case(caseId).held / BPI]).toEqual([900, 900]);
+  });
+
+  it.each([[null, undefined], [1_000, 500]])("by another case; if that ends with %s BPI, the record says that %s were not paid", (second, unpaid) => {
+    const other = open({ amount: 1_000 * BPI }).transactionId;
+    chain.pass(DAY / 24);
+    const caseId = open({ amount: 500 * BPI }).transactionId;
+    hear(other, 1_000 * BPI);
+    hear(caseId, 500 * BPI);
+    appeal(other, 'owner-a');
+    hear(other, second && second * BPI);
+    close(caseId);
+    const { state, unpaid: missing } = chain.case(caseId);
+    expect([state, awarded(caseId), missing && Math.round(missing / BPI)]).toEqual(['Closed', 500, unpaid]);
+  });
 });
 
 describe('a claimant that is awarded less than it claims', () => {

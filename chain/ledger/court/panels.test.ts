@@ -146,3 +146,21 @@ describe('ballots', () => {
     expect(chain.case(caseId)).toMatchObject({ state: 'Drawing', tier: 2, decisions: [{ tier: 1 }] });
   });
 });
+
+it('a case that three panels left undecided costs nothing, though the last gave a ballot', () => {
+  chain.registerArbitrators();
+  const { balance } = chain.account('bank');
+  const caseId = open();
+  hearSome(caseId, chain.draw(caseId), [true]);
+  for (const _panel of [2, 3]) hearSome(caseId, drawAgain(caseId), [true]);
+  expect(chain.case(caseId).decisions).toMatchObject([{ decision: 'Dismissed', reason: '3 panels gave no majority of ballots' }]);
+  expect(balance - chain.account('bank').balance).toBeLessThan(BPI);
+});
+
+it('a case has no panel between an appeal and the next draw', () => {
+  chain.registerArbitrators();
+  const caseId = open();
+  chain.judge(caseId, chain.draw(caseId).map(() => null));
+  chain.run('bank', 'case.appeal', { caseId, grounds: 'on' });
+  expect(chain.case(caseId)).toMatchObject({ tier: 2, state: 'Evidence', panel: [] });
+});

@@ -1,6 +1,9 @@
 // How much stake stands behind an account and each of its nodes, on its way out or not (agreement 4.1, 10.2: staked amount per node).
+import type { CaseRecord } from '../../courtTypes.js';
 import type { UnbondingRecord } from '../../economyTypes.js';
+import { stateKeys } from '../../types.js';
 import { accountOf, move } from '../accounts/money.js';
+import { awaited } from '../due/due.js';
 import { allNodes, stakeForNode } from '../nodes/nodeOperations.js';
 import type { BlockContext } from '../operation.js';
 import { protocolAt } from '../protocol/protocol.js';
@@ -17,6 +20,12 @@ export function unbondingOf(state: Overlay, account: string): readonly Unbonding
 /** µBPI that a penalty can still reach. */
 export function liableStake(state: Overlay, account: string): number {
   return unbondingOf(state, account).reduce((sum, { amount }) => sum + amount, accountOf(state, account).stake);
+}
+
+/** Cases for money that are open: since version 2 stake that leaves answers for them until they are closed. */
+export function openClaims(state: Overlay, { height }: BlockContext): readonly CaseRecord[] {
+  const cases = protocolAt(state, height) < 2 ? [] : awaited(state, 'case').map((id) => state.read<CaseRecord>(stateKeys.case(id))!);
+  return cases.filter(({ amount }) => amount > 0);
 }
 
 /** Nodes that the account has committed, and one more when it is a validator, or since version 2 is about to be one. */

@@ -1,15 +1,16 @@
 // Stake leaves slowly: it stays liable for at least the appeal window after it was asked for (agreement 4.1, 4.3).
 import { formatAmount } from '../../../api/amounts.js';
+import type { CaseRecord } from '../../courtTypes.js';
 import type { UnbondingRecord } from '../../economyTypes.js';
 import { accountOf, move } from '../accounts/money.js';
-import { haltedSince, schedule, unschedule } from '../due/due.js';
+import { endOf, haltedSince, schedule, unschedule } from '../due/due.js';
 import { Refusal } from '../ledgerError.js';
 import { accountObject, applied, type BlockContext, type Effect, type Operation, type OperationTable } from '../operation.js';
 import { protocolAt } from '../protocol/protocol.js';
 import type { Overlay } from '../state.js';
 import { event, type SystemEvent } from '../systemEvent.js';
 import { terminationOf } from '../termination/terminationRecord.js';
-import { nodesBehind, stakeNeeded, unbondingKey, unbondingOf } from './liability.js';
+import { nodesBehind, openClaims, stakeNeeded, unbondingKey, unbondingOf } from './liability.js';
 
 /** At once, for each account; bounds what a penalty has to look at. */
 const MAX_UNBONDING = 16;
@@ -20,7 +21,7 @@ function unbond({ id, payload: { amount }, body: { sender }, state, block }: Ope
   mustKeepEnough(state, block, { sender, name: account.name, left: account.stake - amount });
   if (unbondingOf(state, sender).length >= MAX_UNBONDING)
     throw new Refusal('LimitReached', `account ${account.name} has ${MAX_UNBONDING} amounts on their way out; wait until the first is released`);
-  const releaseAt = beginUnbonding(state, block, { id, account: sender, amount });
+  const releaseAt = beginUnbonding(state, block, { id, account: sender, amount }, openClaims(state, block));
   return applied(
     'Unbonding',
     `${formatAmount(amount)} of account ${account.name} are released at ${new Date(releaseAt).toISOString()}; liable until then`,
@@ -31,11 +32,12 @@ function unbond({ id, payload: { amount }, body: { sender }, state, block }: Ope
   );
 }
 
-/** Returns when it is released, ms since the epoch. */
-export function beginUnbonding(state: Overlay, { timestamp, parameters }: BlockContext, { id, account, amount }: Pick<UnbondingRecord, 'id' | 'account' | 'amount'>): number {
-  const releaseAt = timestamp + Math.max(parameters.unbondingMs, parameters.appealWindowMs);
+/** Returns when it is released, ms since the epoch: not before the next deadline of a claim against the account, which keeps it from then on. */
+export function beginUnbonding(state: Overlay, { timestamp, parameters }: BlockContext, { id, account, amount }: Pick<UnbondingRecord, 'id' | 'account' | 'amount'>, claims: readonly CaseRecord[]): number {
+  const askedFor = timestamp + Math.max(parameters.unbondingMs, parameters.appealWindowMs);
+  const releaseAt = claims.reduce((latest, claim) => (claim.respondent === account ? Math.max(latest, endOf(state, claim.deadline, 'case', claim.id)) : latest), askedFor);
   move(state, { stake: account }, 'escrow', amount);
-  state.write(unbondingKey(account, id), { id, account, amount, releaseAt } satisfies UnbondingRecord);
+  state.write(unbondingKey(account, id), { id, account, amount, releaseAt, ...(releaseAt > askedFor ? { askedFor } : {}) } satisfies UnbondingRecord);
   schedule(state, { at: releaseAt }, UNBONDING_DUE, `${account}.${id}`);
   return releaseAt;
 }

@@ -1,15 +1,15 @@
 // The end of a cluster: notice, then stakes back to their owners and the pools to those who contributed, a bounded number at a time (agreement 11.1, 11.2).
 import { parseJson } from '../../../crypto/parseJson.js';
-import type { CaseRecord } from '../../courtTypes.js';
 import type { MeterRecord, TerminationRecord } from '../../economyTypes.js';
 import { stateKeys, type AccountRecord, type SupplyRecord } from '../../types.js';
 import { move, poolOf, shares, type Pool } from '../accounts/money.js';
-import { awaited, schedule } from '../due/due.js';
+import { schedule } from '../due/due.js';
 import type { BlockContext } from '../operation.js';
 import { currentMembers } from '../policySet/policySet.js';
 import { protocolAt } from '../protocol/protocol.js';
 import { METERS } from '../rewards/participants.js';
 import { honestStakes } from '../slashing/honestStakes.js';
+import { openClaims } from '../staking/liability.js';
 import { beginUnbonding } from '../staking/stakingOperations.js';
 import type { Overlay } from '../state.js';
 import { event, type SystemEvent } from '../systemEvent.js';
@@ -86,16 +86,11 @@ function returnStakes(state: Overlay, block: BlockContext, from: number): number
       if (stake > 0) found.push([key.slice(ACCOUNTS.length), stake]);
     }
   }
-  const sued = suedAccounts(state, block);
+  const claims = openClaims(state, block);
+  const sued = new Set(claims.map(({ respondent }) => respondent));
   for (const [account, amount] of found) {
-    if (sued.has(account)) beginUnbonding(state, block, { id: account, account, amount });
+    if (sued.has(account)) beginUnbonding(state, block, { id: account, account, amount }, claims);
     else move(state, { stake: account }, { balance: account }, amount);
   }
   return part < PARTS ? part : null;
-}
-
-/** For money, in a case that is open. Since version 2 their stake leaves as any does that is unbonded, and answers until then. */
-function suedAccounts(state: Overlay, { height }: BlockContext): ReadonlySet<string> {
-  const cases = protocolAt(state, height) < 2 ? [] : awaited(state, 'case').map((id) => state.read<CaseRecord>(stateKeys.case(id))!);
-  return new Set(cases.filter(({ amount }) => amount > 0).map(({ respondent }) => respondent));
 }
