@@ -28,6 +28,7 @@ const apart = (one: Pod): Pod => ({ ...one, spec: { ...one.spec, affinity: { pod
 const gated: Pod = { ...pod('new', { ready: false }), spec: { schedulingGates: [{ name: 'kueue.x-k8s.io/admission' }] } };
 const claiming = (one: Pod): Pod => ({ ...one, spec: { ...one.spec, volumes: [{ name: 'data', persistentVolumeClaim: { claimName: 'data' } }] } });
 const waitsFor = (reason: string, initContainerStatuses: { name: string }[] = []): Pod => ({ ...pod('new'), status: { initContainerStatuses, containerStatuses: [{ name: 'a', state: { waiting: { reason } } }] } });
+const waitsForClaimOf = (user: string): Pod => ({ ...pod('new', { node: null }), status: { conditions: [{ type: 'PodScheduled', status: 'False', message: `PersistentVolumeClaim data is ReadWriteOncePod, and pod ${user} uses it` }] } });
 const onNodesNetwork = (): Pod => ({ ...pod('a'), spec: { nodeName: 'us-1', hostNetwork: true } });
 const goes = (deletionGracePeriodSeconds: number) => pod('a', { more: { deletionTimestamp: 'now', deletionGracePeriodSeconds } });
 
@@ -65,6 +66,9 @@ describe('decide', () => {
     ['keeps it where the other has its volumes and no image', step(claiming(cutMeanwhile), 'migrate', [waitsFor('ImagePullBackOff')]), { do: 'nothing' }],
     ['keeps it where an init container of the other runs', step(claiming(cutMeanwhile), 'migrate', [waitsFor('PodInitializing', [{ name: 'init' }])]), { do: 'nothing' }],
     ['keeps it where no node is allowed for the other', step(claiming(cutMeanwhile), 'migrate', [pod('new', { node: null, ready: false })]), { do: 'nothing' }],
+    ['removes it where the other gets no node while it has their claim', step(claiming(cutMeanwhile), 'migrate', [waitsForClaimOf('old')]), { do: 'stop' }],
+    ['keeps it then, too, until it is cut off', step(claiming(moved), 'migrate', [waitsForClaimOf('old')]), { do: 'nothing' }],
+    ['keeps it where a third has that claim', step(claiming(cutMeanwhile), 'migrate', [waitsForClaimOf('older')]), { do: 'nothing' }],
     ['removes one that is cut off while a queue holds back the pod in its place', step(cutMeanwhile, 'migrate', [gated]), { do: 'stop' }],
     ['keeps it where the one that is held back was there before', step({ ...cutMeanwhile, metadata: { ...cutMeanwhile.metadata, annotations: { [BEFORE_ANNOTATION]: 'old,new' } } }, 'migrate', [gated]), { do: 'nothing' }],
     ['keeps it meanwhile for as long as it serves', step(moved, 'migrate', [gated]), { do: 'nothing' }],

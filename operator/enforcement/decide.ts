@@ -5,6 +5,7 @@ import { byText } from '../../policy/compiledPolicySet.js';
 import type { PodSpecLike } from '../../policy/pod/podLike.js';
 import { annotationBytesOf, bytesOfAnnotations, DELETION_COST, reachesNode } from '../podCopy.js';
 import { rolledOutBy, TEMPLATE_HASHES } from '../rolledOutBy.js';
+import { waitsForClaimOf } from '../scheduler/claimUsers.js';
 import { isOver, stays } from '../scheduler/decide.js';
 import type { Judgement } from './judge.js';
 import type { MovedFrom } from './movedFrom.js';
@@ -84,6 +85,7 @@ function whyInTheWay({ pod: moved, isOverQuota, isOrphan }: Seen, own: readonly 
   if (isOrphan) return 'is not known, for it has no ReplicaSet any more';
   if (hasClaim(moved) && own.some((one) => stays(one) && isBeingSetUp(one))) return 'does not start, and may wait for its volume';
   const waiting = own.filter((one) => stays(one) && one.spec.nodeName === undefined);
+  if (waiting.some((one) => waitsForClaimOf(moved, one))) return 'waits for its volume';
   if (waiting.length > 0 && (moved.spec as PodSpecLike).affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.length) return 'must be away from it';
   return waiting.some(({ metadata, spec }) => spec.schedulingGates?.length && !beforeOf(moved).includes(metadata.uid)) ? 'has scheduling gates, which may wait for what it uses' : undefined;
 }

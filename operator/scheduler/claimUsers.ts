@@ -8,6 +8,10 @@ import { VolumePending, volumesOf } from './volumePending.js';
 const isSole = ({ spec }: Claim): boolean => spec?.accessModes?.includes('ReadWriteOncePod') ?? false;
 const keyOf = (namespace: string, claim: string) => `${namespace}/${claim}`;
 const namedBy = (pod: Pod): string[] => volumesOf(pod).flatMap(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName ?? []);
+const usedBy = ({ metadata }: Pod) => `is ReadWriteOncePod, and pod ${metadata.name} uses it`;
+
+/** By its condition PodScheduled, which only the operator writes. */
+export const waitsForClaimOf = (user: Pod, { status }: Pod): boolean => status?.conditions?.some(({ type, message }) => type === 'PodScheduled' && message?.endsWith(usedBy(user))) ?? false;
 
 export class ClaimUsers {
   /** By a claim's namespace and name, the uid of the pod that is on its way to a node with it: the copy of the cluster does not tell yet. */
@@ -22,7 +26,7 @@ export class ClaimUsers {
       const coming = this.#coming.get(keyOf(namespace, name));
       const uses = (pod: Pod) => pod.metadata.uid === coming || (pod.spec.nodeName !== undefined && namedBy(pod).includes(name));
       const user = this.podsIn(namespace).find((pod) => pod.metadata.uid !== uid && !isOver(pod) && uses(pod));
-      if (user) throw new VolumePending(`PersistentVolumeClaim ${name} is ReadWriteOncePod, and pod ${user.metadata.name} uses it`);
+      if (user) throw new VolumePending(`PersistentVolumeClaim ${name} ${usedBy(user)}`);
     }
     for (const name of names) this.#coming.set(keyOf(namespace, name), uid);
   }
