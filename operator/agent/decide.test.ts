@@ -67,6 +67,7 @@ describe('quoteAge', () => {
     ['one of five hours', quoted(-5 * HOUR), clusters(86_400), { isDue: false, lookAgainMs: HOUR }],
     ['one of six hours', quoted(-6 * HOUR), clusters(), { isDue: true, lookAgainMs: HOUR }],
     ['one that an EncCluster soon takes for old', quoted(-240_000), clusters(86_400, 600), { isDue: false, lookAgainMs: 60_000 }],
+    ['one that is due in a moment of block time, which may stand still', quoted(-299_980), clusters(600), { isDue: false, lookAgainMs: 1_000 }],
     ['one that it would take for old before the next look', quoted(-300_000), clusters(600), { isDue: true, lookAgainMs: 300_000 }],
   ])('%s', (_name, record, policies, age) => expect(quoteAge(record, policies, 0)).toEqual(age));
 });

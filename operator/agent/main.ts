@@ -22,7 +22,7 @@ import { bearsOnCommitment } from './decide.js';
 import { nodeKeys } from './nodeKeys.js';
 import { offeredCommitments } from './offeredCommitments.js';
 import { ownCommitments } from './ownCommitments.js';
-import { quoteLastsMs } from './quoteAge.js';
+import { watchQuotes } from './quoteWatch.js';
 
 async function run(config: AgentConfig): Promise<number> {
   const names = config.nodes.map(({ name }) => name);
@@ -37,6 +37,7 @@ async function run(config: AgentConfig): Promise<number> {
   const chain = new ChainWriter(client, metrics);
   const places = new Map(config.nodes.map((place) => [place.name, place]));
   const offers = config.offers === undefined ? undefined : new Informer<ConfigMap>(api, within(config.offers, RESOURCES.ConfigMap), logger, metrics);
+  const offered = offers && offeredCommitments({ client, offer: (name) => offers.get(`${config.offers}/${name}`), named: places, challenge: (name) => challengeOffer(chain, api, { name, namespace: config.offers! }) });
   const reconciler: AgentReconciler = new AgentReconciler({
     api,
     client,
@@ -45,11 +46,9 @@ async function run(config: AgentConfig): Promise<number> {
     events: new EventRecorder(api, logger, os.hostname()),
     node: (name) => nodes.get(name),
     wake: (name) => controller.queue.add(name),
-    commitments: offers
-      ? offeredCommitments({ client, offer: (name) => offers.get(`${config.offers}/${name}`), named: places, challenge: (name) => challengeOffer(chain, api, { name, namespace: config.offers! }) })
-      : ownCommitments({ client, chain, places, keys, networkBandwidth: config.networkBandwidth }),
+    commitments: offered ?? ownCommitments({ client, chain, places, keys, networkBandwidth: config.networkBandwidth }),
   });
-  const controller = new Controller(reconciler, logger, metrics, { workers: 4 });
+  const controller = new Controller(reconciler, logger, metrics, { workers: 4, ...(offered && { flowOf: offered.flowOf }) });
   nodes.onChange((change) => {
     if (change.type !== 'updated' || bearsOnCommitment(change.old, change.object)) controller.queue.add(change.object.metadata.name);
   });
@@ -64,11 +63,8 @@ async function run(config: AgentConfig): Promise<number> {
     await startWithPatience(() => client.start(), logger, stopping.signal);
     await Promise.all([nodes.start(), offers?.start()]);
     await startWithPatience(learn, logger, stopping.signal);
-    let lastsMs = quoteLastsMs(client.policySet());
-    client.onPolicySet((set) => {
-      if (quoteLastsMs(set) < lastsMs) for (const name of reconciler.committed) controller.queue.add(name);
-      lastsMs = quoteLastsMs(set);
-    });
+    const stopWatching = watchQuotes(client, () => reconciler.committed.forEach((name) => controller.queue.add(name)));
+    stopping.signal.addEventListener('abort', stopWatching);
     controller.start();
     heartbeats.start();
     endpoints.start();

@@ -1,4 +1,5 @@
 import { beforeEach, describe, expect, it, vi } from 'vitest';
+import { FairQueue } from '../../api/fairQueue.js';
 import { PLACE_LABELS } from '../../api/labels.js';
 import { createNodeKey } from '../../chain/client/keyFile.js';
 import { signNodeCommitment } from '../../chain/client/nodeCommitment.js';
@@ -72,6 +73,7 @@ describe("a node's own agent and who holds the account", () => {
   let kube: ReturnType<typeof store>;
   let nodes: Map<string, Node>;
   let agent: AgentReconciler;
+  let commitments: ReturnType<typeof offeredCommitments>;
   let now = 0;
   const recorder = () => new EventRecorder(kube.api, silentLogger(), 'test');
   const onNode = (more: Partial<OfferSources> = {}) => new OfferReconciler({ api: kube.api, events: recorder(), node: (name) => nodes.get(name), named, namespace: 'enc-nodes', chainId: CHAIN, key: createNodeKey(), networkBandwidth: 1_000, ...more });
@@ -81,7 +83,7 @@ describe("a node's own agent and who holds the account", () => {
   const agentOf = (holder: string) => {
     const client = new MemoryChain(ledger, 'node-operator');
     const chain = new ChainWriter(client, createMetrics());
-    const commitments = offeredCommitments({ client, offer: (name) => kube.offers.get(name), named, challenge: (name) => challengeOffer(chain, kube.api, { name, namespace: 'enc-nodes' }), now: () => now });
+    commitments = offeredCommitments({ client, offer: (name) => kube.offers.get(name), named, challenge: (name) => challengeOffer(chain, kube.api, { name, namespace: 'enc-nodes' }), now: () => now });
     return new AgentReconciler({ api: kube.api, client, chain, account: keyOf(holder).publicKey, events: recorder(), node: (name) => nodes.get(name), commitments });
   };
 
@@ -190,6 +192,7 @@ describe("a node's own agent and who holds the account", () => {
     const types = () => ledger.blocks.flatMap(({ transactions }) => transactions.map((raw) => (JSON.parse(raw) as SignedTransaction).body.type));
     /** Whatever the node offers, `pass` is what who holds the account makes of it. */
     const pass = () => agent.reconcile('eu-7');
+    const noQuote = { code: 'NoQuote', message: expect.stringContaining('eu-7 gave no TPM quote within 50 s') as string };
     const askedFor = { quiet: 'its agent was asked for a TPM quote' };
 
     beforeEach(async () => {
@@ -233,6 +236,7 @@ describe("a node's own agent and who holds the account", () => {
       await own.reconcile('eu-7');
       const early = kube.offers.get('eu-7')!;
       now += 50_000;
+      await expect(pass()).rejects.toMatchObject(noQuote);
       expect(await pass()).toMatchObject(askedFor);
       kube.offers.set('eu-7', { ...early, data: { ...kube.offers.get('eu-7')!.data, [OFFER_KEY]: early.data![OFFER_KEY]! } });
       expect(await pass()).toMatchObject(askedFor);
@@ -280,8 +284,16 @@ describe("a node's own agent and who holds the account", () => {
       expect(await pass()).toMatchObject({ ...askedFor, againMs: 1_000 });
       expect(types().filter((type) => type === 'node.challenge')).toHaveLength(1);
       now += 1_000;
-      await pass();
+      await expect(pass()).rejects.toMatchObject(noQuote);
+      expect(await pass()).toMatchObject({ ...askedFor, againMs: 600_000 });
       expect(types().filter((type) => type === 'node.challenge')).toHaveLength(2);
+    });
+
+    it('look at its answer before most of those that have yet to be challenged', async () => {
+      await pass();
+      const queue = new FairQueue<string>();
+      for (const name of ['eu-1', 'eu-2', 'eu-3', 'eu-7']) queue.push(name, commitments.flowOf(name));
+      expect([queue.shift(), queue.shift()]).toEqual(['eu-1', 'eu-7']);
     });
 
     it('cannot use its quote for a key that is not the node’s, though they hold the account', async () => {

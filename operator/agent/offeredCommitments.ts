@@ -1,6 +1,7 @@
 // Commitments that nodes' own agents offer, handed on by who holds the account; where one has a TPM quote, the node is challenged first (ADR 18, ADR 21).
 import { isDeepStrictEqual } from 'node:util';
 import { boundedCache } from '../../api/boundedCache.js';
+import type { Flow } from '../../api/fairQueue.js';
 import { evidenceFault } from '../../chain/client/tpmEvidence.js';
 import type { ChainClient } from '../../chain/client/types.js';
 import type { NodeCommitment, NodeRecord } from '../../chain/types.js';
@@ -42,12 +43,14 @@ interface Challenge {
 /**
  * Hands on what nodes' agents offer, where it is of the node it is named after and says of its place what is known. Who commits answers for it with stake, so
  * everything else that is in it is between the node's key and the ledger.
+ *
+ * `flowOf`, for the queue: a node that was challenged has turns of its own, or its answer would be too late behind the challenges of all others.
  */
-export function offeredCommitments({ client, offer, named, challenge, now = () => performance.now() }: OfferedSources): CommitmentSource {
+export function offeredCommitments({ client, offer, named, challenge, now = () => performance.now() }: OfferedSources): CommitmentSource & { flowOf: (name: string) => Flow } {
   const handedOn = boundedCache<{ at: number; signature: string; apartMs: number }>(MOST_NODES);
   const challenges = boundedCache<Challenge>(MOST_NODES);
 
-  /** Undefined once the offer's quote answers the node's challenge. Throws CommitmentRefused 'BadOffer' where it is forged. */
+  /** Undefined once the offer's quote answers the node's challenge. Throws CommitmentRefused 'BadOffer' where it is forged, and 'NoQuote' when it is challenged again for want of an answer. */
   async function awaitedQuote(commitment: NodeCommitment): Promise<{ quiet: string; againMs: number } | undefined> {
     const { name, commitmentSignature: about } = commitment;
     const last = challenges.get(name);
@@ -57,17 +60,18 @@ export function offeredCommitments({ client, offer, named, challenge, now = () =
     if (fault !== undefined && fault !== 'OtherNonce') throw refused(name, `its TPM quote is forged or none (${fault})`);
     if (fault === undefined && last && ageMs < ANSWER_MS) return undefined;
     const waitMs = (last?.about === about ? SILENT_MS : ANSWER_MS) - ageMs;
-    if (waitMs <= 0) {
-      const at = now();
-      const blockHash = await challenge(name);
-      challenges.set(name, { blockHash, at, about });
-      // After a commitment that was refused, the ledger gives the same again for a while: the offer would not change.
-      if (evidenceFault(commitment, blockHash) === undefined) return undefined;
-    }
-    return { quiet: 'its agent was asked for a TPM quote', againMs: waitMs > 0 ? waitMs : SILENT_MS };
+    const quiet = 'its agent was asked for a TPM quote';
+    if (waitMs > 0) return { quiet, againMs: waitMs };
+    const at = now();
+    const blockHash = await challenge(name);
+    challenges.set(name, { blockHash, at, about });
+    // After a commitment that was refused, the ledger gives the same again for a while: the offer would not change.
+    if (evidenceFault(commitment, blockHash) === undefined) return undefined;
+    if (last) throw new CommitmentRefused('NoQuote', `node ${name} gave no TPM quote within ${ANSWER_MS / 1_000} s, and is asked again; see that its agent runs, and what that logs`);
+    return { quiet, againMs: SILENT_MS };
   }
 
-  return async (name, node, record) => {
+  const source: CommitmentSource = async (name, node, record) => {
     if (!node) return { quiet: 'the node is not in the cluster' };
     const offered = offer(name);
     if (!offered || isOfAnother(offered, node)) return { quiet: 'its agent has offered nothing yet' };
@@ -85,6 +89,7 @@ export function offeredCommitments({ client, offer, named, challenge, now = () =
     challenges.delete(name);
     return { commitment, ...again.look };
   };
+  return Object.assign(source, { flowOf: (name: string) => (challenges.has(name) ? [name] : []) });
 
   /** ms that are left before the next is handed on, and those after that one should it be refused. */
   function pause(name: string, record: NodeRecord | undefined): { wait: number; apartMs: number } {

@@ -36,7 +36,9 @@ export function ownCommitments({ client, chain, places, keys, networkBandwidth }
     const tpm = place.tpm === undefined ? undefined : new Tpm(place.tpm);
     const age = tpm && quoteAge(record, client.policySet(), client.head().timestamp);
     const again = age ? { againMs: age.lookAgainMs } : {};
-    const decision = decide(node, place, record?.commitment, { networkBandwidth, publicKey: key.publicKey, again: age !== undefined && (isOfFormerBoot(name, node, record) || age.isDue) });
+    // Without a TPM, nothing would ever say that the node has booted something else.
+    const isOutdated = age ? isOfFormerBoot(name, node, record) || age.isDue : record?.attested !== undefined;
+    const decision = decide(node, place, record?.commitment, { networkBandwidth, publicKey: key.publicKey, again: isOutdated });
     if ('quiet' in decision) return { ...decision, ...again };
     const attestationProof = tpm ? await tpm.quote(await challenge(chain, name), { name, blsPublicKey: key.publicKey }) : null;
     return { commitment: signNodeCommitment({ chainId: client.chainId, ...decision.commit, attestationProof }, key.privateKey), ...again };

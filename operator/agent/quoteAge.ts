@@ -6,6 +6,8 @@ import type { PolicySet } from '../../policy/types.js';
 const AT_LATEST_MS = 6 * 3_600_000;
 /** Block time need not keep pace with this program's timers. */
 const LOOK_MS = 3_600_000;
+/** It stands still in a halt. */
+const LEAST_MS = 1_000;
 
 export function quoteLastsMs({ clusters }: Pick<PolicySet, 'clusters'>): number {
   const allowed = clusters.flatMap(({ spec }) => (spec.attestation ? [withDefaults('EncCluster', spec).attestation!.maxAgeSeconds * 1_000] : []));
@@ -16,5 +18,5 @@ export function quoteLastsMs({ clusters }: Pick<PolicySet, 'clusters'>): number 
 export function quoteAge(record: Pick<NodeRecord, 'attested'> | undefined, set: Pick<PolicySet, 'clusters'>, now: number): { isDue: boolean; lookAgainMs: number } {
   const lastsMs = quoteLastsMs(set);
   const leftMs = (record?.attested?.time ?? -Infinity) + lastsMs - now;
-  return { isDue: leftMs <= 0, lookAgainMs: Math.min(LOOK_MS, leftMs > 0 ? leftMs : lastsMs) };
+  return { isDue: leftMs <= 0, lookAgainMs: Math.min(LOOK_MS, leftMs > 0 ? Math.max(LEAST_MS, leftMs) : lastsMs) };
 }

@@ -14,6 +14,7 @@ import { ChainWriter } from '../ledger/chainWriter.js';
 import { createMetrics } from '../runtime/metrics.js';
 import { MemoryChain } from '../testing/memoryChain.js';
 import { startSoftwareTpm, type SoftwareTpm } from '../testing/swtpm.js';
+import type { NodePlace } from './config.js';
 import { ownCommitments } from './ownCommitments.js';
 import { Tpm } from './tpm.js';
 
@@ -99,10 +100,10 @@ describe('a class of data that demands attested nodes', () => {
 });
 
 describe('an agent that holds the node’s key', () => {
-  it('quotes when the node is committed, and anew before that grows old, though nothing else changes', async () => {
+  it('quotes when the node is committed, anew before that grows old, and withdraws the quote when it has no TPM any more', async () => {
     const ledger = new ReadyChain();
     const client = new MemoryChain(ledger, 'node-operator');
-    const place = { name: identity.name, region: 'EU', zone: '', tpm: software.tcti } as const;
+    const place: NodePlace = { name: identity.name, region: 'EU', zone: '', tpm: software.tcti };
     const commitments = ownCommitments({
       client,
       chain: new ChainWriter(client, createMetrics()),
@@ -119,6 +120,10 @@ describe('an agent that holds the node’s key', () => {
       expect(await commitments(place.name, node, record())).toEqual({ quiet: 'it is committed so', againMs: 3_600_000 });
       ledger.commit([], ledger.nextTime + 6 * 3_600_000);
     }
+    delete place.tpm;
+    const { commitment } = (await commitments(place.name, node, record())) as { commitment: NodeCommitment };
+    expect(ledger.run('node-operator', 'node.commit', commitment).outcome).toBe('applied');
+    expect([record()!.attested, await commitments(place.name, node, record())]).toEqual([undefined, { quiet: 'it is committed so' }]);
   });
 });
 
