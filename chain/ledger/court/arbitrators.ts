@@ -98,7 +98,12 @@ function maySit(state: Overlay, block: BlockContext, { account, categories, conf
   if (!categories.includes(record.category) || bond < block.parameters.arbitratorBond || isReplaced(state, account)) return false;
   if (parties.includes(account) || conflicts.some((other) => parties.includes(heirOf(state, other))) || record.sat.includes(account)) return false;
   if ((height >= record.height && protocolAt(state, block.height) >= 2) || isOpenToAll(state, block, account)) return false;
-  return !['ReverseSlash', 'AnnulProposal'].includes(record.remedy) || nodesBehind(state, block, account) === 0;
+  return !['ReverseSlash', 'AnnulProposal'].includes(record.remedy) || !hasInterest(state, block, account);
+}
+
+/** Since version 2 also who may have a node: it could take that away for the draw. */
+function hasInterest(state: Overlay, block: BlockContext, account: string): boolean {
+  return nodesBehind(state, block, account) > 0 || (protocolAt(state, block.height) >= 2 && accountOf(state, account).roles.includes('node-operator'));
 }
 
 export function takeSeats(state: Overlay, accounts: readonly string[], change: 1 | -1): void {

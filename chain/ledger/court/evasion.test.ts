@@ -99,6 +99,17 @@ describe('the upper limit of an award is not lowered', () => {
   });
 });
 
+it.each([[1, true], [2, false]])("whose account has offended shares in another's penalty by version %i: %s", (protocol, shares) => {
+  begin(protocol);
+  chain.run('owner-b', 'node.commit', nodeCommit('b'));
+  const { appealUntil } = chain.penalise({ account: of('owner-a'), subject: 'node/a', offence: 'resourceFraud', evidence: 'a test' });
+  chain.pass(DAY);
+  chain.penalise({ account: of('owner-b'), subject: `account/${of('owner-b')}`, offence: 'resourceFraud', evidence: 'a test' });
+  const { balance } = chain.account('owner-b');
+  chain.pass(appealUntil - chain.header.timestamp);
+  expect(chain.account('owner-b').balance - balance > BPI).toBe(shares);
+});
+
 describe('a claimant that is awarded less than it claims', () => {
   it.each([[1, 0, 'NotPermitted'], [2, 0, 'Appealed'], [2, 120, 'NotPermitted']])('by version %i, with %i BPI of 120, is %s', (protocol, award, code) => {
     begin(protocol);

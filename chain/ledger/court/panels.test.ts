@@ -48,6 +48,14 @@ describe('no seat is drawn for who', () => {
     expect(chain.draw(caseId)).toEqual([]);
   });
 
+  it.each([[1, 3], [2, 0]])('may have nodes, though it has none just now, where a penalty is at stake: by version %i the panel has %i', (protocol, seats) => {
+    chain = new GovernedChain(governedGenesis({ protocol }));
+    chain.registerArbitrators([...THREE.slice(1), 'owner-b']);
+    const { id } = chain.penalise({ account: of('owner-a'), subject: 'node/a', offence: 'resourceFraud', evidence: 'a test' });
+    const { transactionId } = chain.run('owner-a', 'case.open', { ...claim, respondent: '', remedy: 'ReverseSlash', subject: `slash/${id}`, amount: 0 });
+    expect(chain.draw(transactionId)).toHaveLength(seats);
+  });
+
   it('registered in the block that opened the case', () => {
     const { results } = chain.commit([chain.sign('bank', 'case.open', claim), ...THREE.map(registration)]);
     expect(results.map(({ code }) => code)).toEqual(['Opened', 'Registered', 'Registered', 'Registered']);
