@@ -12,7 +12,7 @@ function telling() {
   const record = vi.fn((_pod: object, _event: object) => Promise.resolve());
   const refused = new RefusedRequests((uid) => (uid.includes('/') ? ({ metadata: { uid, namespace: uid.split('/')[0] } } as Pod) : undefined), { record });
   const refuse = (uid: string, otherwise: object = {}) =>
-    refused.receipt({ operationType: 'admission.verdict', code: 'RefusedByGuard', reason: 'why', object: { uid }, details: { user: CONTROLLER, operation: 'UPDATE' }, ...otherwise } as ReceiptPredicate);
+    refused.receipt({ operationType: 'admission.verdict', code: 'RefusedByGuard', reason: 'why', object: { uid, namespace: uid.split('/')[0] }, details: { user: CONTROLLER, operation: 'UPDATE' }, ...otherwise } as ReceiptPredicate);
   return { record, refuse };
 }
 
@@ -27,6 +27,8 @@ it.each([
   ['a verdict that the ledger did not take', 'shop/db', { code: 'VerdictMismatch', details: undefined }],
   ['another operation', 'shop/db', { operationType: 'workload.put', details: undefined }],
   ['a person, who has read it', 'shop/db', { details: { user: `person:${'a'.repeat(64)}`, operation: 'CONNECT' } }],
+  ['a request in another namespace that names its uid', 'shop/db', { object: { uid: 'shop/db', namespace: 'other' } }],
+  ['a receipt without its details', 'shop/db', { details: { leftOut: 'too large' } }],
   ['a pod that was never made', 'none', {}],
 ])('says nothing of %s', (_name, uid, otherwise) => {
   const { record, refuse } = telling();

@@ -26,8 +26,11 @@ export class RefusedRequests {
   receipt({ operationType, code, reason, object, details }: ReceiptPredicate): void {
     if (operationType !== 'admission.verdict' || !BY_WEBHOOKS.includes(code)) return;
     const pod = this.pod(object?.uid ?? '');
-    const { user, operation } = details as { user: string; operation: string };
-    if (!pod || isPersonalName(user) || !this.#isDue(pod)) return;
+    // The uid of a Binding is whatever its sender wrote.
+    if (!pod || pod.metadata.namespace !== object?.namespace) return;
+    // Details that are too large for a receipt are left out.
+    const { user, operation } = details as { user?: string; operation?: string };
+    if (user === undefined || isPersonalName(user) || !this.#isDue(pod)) return;
     void this.events.record(pod, { type: 'Warning', reason: 'RequestRefused', note: `${operation} by ${user}: ${reason}`, action: 'Admit' });
   }
 

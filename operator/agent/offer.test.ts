@@ -289,11 +289,12 @@ describe("a node's own agent and who holds the account", () => {
       expect(types().filter((type) => type === 'node.challenge')).toHaveLength(2);
     });
 
-    it('look at its answer before most of those that have yet to be challenged', async () => {
+    it.each([[49_000, 'eu-7'], [50_000, 'eu-2']])('look at its answer before those that have yet to be challenged while it is in time: after %i ms the second is %s', async (ms, second) => {
       await pass();
+      now += ms;
       const queue = new FairQueue<string>();
       for (const name of ['eu-1', 'eu-2', 'eu-3', 'eu-7']) queue.push(name, commitments.flowOf(name));
-      expect([queue.shift(), queue.shift()]).toEqual(['eu-1', 'eu-7']);
+      expect([queue.shift(), queue.shift()]).toEqual(['eu-1', second]);
     });
 
     it('cannot use its quote for a key that is not the node’s, though they hold the account', async () => {

@@ -44,7 +44,7 @@ interface Challenge {
  * Hands on what nodes' agents offer, where it is of the node it is named after and says of its place what is known. Who commits answers for it with stake, so
  * everything else that is in it is between the node's key and the ledger.
  *
- * `flowOf`, for the queue: a node that was challenged has turns of its own, or its answer would be too late behind the challenges of all others.
+ * `flowOf`, for the queue: a node whose answer would still be in time has turns of its own, or that would be too late behind the challenges of all others.
  */
 export function offeredCommitments({ client, offer, named, challenge, now = () => performance.now() }: OfferedSources): CommitmentSource & { flowOf: (name: string) => Flow } {
   const handedOn = boundedCache<{ at: number; signature: string; apartMs: number }>(MOST_NODES);
@@ -89,7 +89,7 @@ export function offeredCommitments({ client, offer, named, challenge, now = () =
     challenges.delete(name);
     return { commitment, ...again.look };
   };
-  return Object.assign(source, { flowOf: (name: string) => (challenges.has(name) ? [name] : []) });
+  return Object.assign(source, { flowOf: (name: string) => (now() - (challenges.get(name)?.at ?? -Infinity) < ANSWER_MS ? [name] : []) });
 
   /** ms that are left before the next is handed on, and those after that one should it be refused. */
   function pause(name: string, record: NodeRecord | undefined): { wait: number; apartMs: number } {

@@ -21,7 +21,7 @@ function unbond({ id, payload: { amount }, body: { sender }, state, block }: Ope
   mustKeepEnough(state, block, { sender, name: account.name, left: account.stake - amount });
   if (unbondingOf(state, sender).length >= MAX_UNBONDING)
     throw new Refusal('LimitReached', `account ${account.name} has ${MAX_UNBONDING} amounts on their way out; wait until the first is released`);
-  const releaseAt = beginUnbonding(state, block, { id, account: sender, amount }, openClaims(state, block));
+  const releaseAt = beginUnbonding(state, block, { id, account: sender, amount });
   return applied(
     'Unbonding',
     `${formatAmount(amount)} of account ${account.name} are released at ${new Date(releaseAt).toISOString()}; liable until then`,
@@ -32,11 +32,12 @@ function unbond({ id, payload: { amount }, body: { sender }, state, block }: Ope
   );
 }
 
-/** Returns when it is released, ms since the epoch: not before the next deadline of a claim against the account, which keeps it from then on. */
-export function beginUnbonding(state: Overlay, { timestamp, parameters }: BlockContext, { id, account, amount }: Pick<UnbondingRecord, 'id' | 'account' | 'amount'>, claims: readonly CaseRecord[]): number {
-  const askedFor = timestamp + Math.max(parameters.unbondingMs, parameters.appealWindowMs);
-  const releaseAt = claims.reduce((latest, claim) => (claim.respondent === account ? Math.max(latest, endOf(state, claim.deadline, 'case', claim.id)) : latest), askedFor);
+/** Returns when it is released, ms since the epoch: not before the next deadline of a claim against the account, which keeps it from then on. `claims`: where they were read already. */
+export function beginUnbonding(state: Overlay, block: BlockContext, { id, account, amount }: Pick<UnbondingRecord, 'id' | 'account' | 'amount'>, claims?: readonly CaseRecord[]): number {
+  // First, so that nobody has all cases read by what is refused.
   move(state, { stake: account }, 'escrow', amount);
+  const askedFor = block.timestamp + Math.max(block.parameters.unbondingMs, block.parameters.appealWindowMs);
+  const releaseAt = (claims ?? openClaims(state, block)).reduce((latest, claim) => (claim.respondent === account ? Math.max(latest, endOf(state, claim.deadline, 'case', claim.id)) : latest), askedFor);
   state.write(unbondingKey(account, id), { id, account, amount, releaseAt, ...(releaseAt > askedFor ? { askedFor } : {}) } satisfies UnbondingRecord);
   schedule(state, { at: releaseAt }, UNBONDING_DUE, `${account}.${id}`);
   return releaseAt;
