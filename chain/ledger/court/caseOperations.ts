@@ -23,7 +23,7 @@ import { arbitratorOperations } from './arbitrators.js';
 import { CASE_DUE, caseObject, caseOf, countBallots, enter, LAST_TIER, newCase, startReveal, writeCase } from './caseLife.js';
 import { proposalIdOf, slashIdOf } from './enforcement.js';
 import { fileEvidence } from './evidence.js';
-import { liabilityCap, NETWORK } from './liabilityCap.js';
+import { capOf, NETWORK } from './liabilityCap.js';
 import { decideSmallClaim } from './smallClaims.js';
 
 type Open = Operation<'case.open'>;
@@ -59,12 +59,6 @@ function open({ id, payload, body: { sender }, state, block }: Open): Effect {
 function tpmOf(state: Overlay, { height }: BlockContext, { remedy, subject }: Open['payload']): Pick<CaseRecord, 'keyHash'> {
   const keyHash = remedy === 'RemoveNode' && subject.startsWith('node/') && protocolAt(state, height) >= 2 ? state.read<NodeRecord>(subject)?.attested?.keyHash : undefined;
   return keyHash === undefined ? {} : { keyHash };
-}
-
-/** The respondent could lower it by committing nodes for a day, and so does what an award takes of its stake for now. */
-function capOf(state: Overlay, block: BlockContext, record: CaseRecord): Pick<CaseRecord, 'cap'> {
-  const isKept = record.remedy === 'Compensation' && record.respondent !== NETWORK && protocolAt(state, block.height) >= 2;
-  return isKept ? { cap: Math.min(record.amount, liabilityCap(state, block, record)) } : {};
 }
 
 /** What each remedy asks of a case. */

@@ -161,7 +161,7 @@ function breachAgreement(state: Overlay, block: BlockContext, hash: string): voi
   if (member) putMember(state, block, { ...member, state: 'Breached' }, specAt<AgreementSpec>(state, member.hash));
 }
 
-const causeOf = ({ id }: CaseRecord) => `case ${id}`;
+export const causeOf = ({ id }: CaseRecord) => `case ${id}`;
 const isUpheld = ({ decisions }: CaseRecord) => decisions.at(-1)!.decision === 'Upheld';
 /** An appeal found no panel, and what was upheld stands as it is. */
 const isRepeated = ({ decisions }: CaseRecord) => decisions.at(-2)?.decision === 'Upheld' && decisions.at(-1)!.for === 0;

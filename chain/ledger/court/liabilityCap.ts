@@ -4,6 +4,7 @@ import type { CaseRecord } from '../../courtTypes.js';
 import { poolOf } from '../accounts/money.js';
 import { allNodes } from '../nodes/nodeOperations.js';
 import type { BlockContext } from '../operation.js';
+import { protocolAt } from '../protocol/protocol.js';
 import { liableStake, nodesBehind } from '../staking/liability.js';
 import { validatorsInForce } from '../staking/validatorsInForce.js';
 import type { Overlay } from '../state.js';
@@ -23,6 +24,12 @@ export function liabilityCap(state: Overlay, block: BlockContext, { respondent, 
   if (nodes === 0) return Number.MAX_SAFE_INTEGER;
   const stake = liableStake(state, respondent);
   return /^(node|validator)\//.test(subject) ? Math.floor(stake / nodes) : stake;
+}
+
+/** What a new case keeps of it: the respondent could lower it by committing nodes for a day, and so does what an award takes of its stake for now. */
+export function capOf(state: Overlay, block: BlockContext, record: CaseRecord): Pick<CaseRecord, 'cap'> {
+  const isKept = record.remedy === 'Compensation' && record.respondent !== NETWORK && protocolAt(state, block.height) >= 2;
+  return isKept ? { cap: Math.min(record.amount, liabilityCap(state, block, record)) } : {};
 }
 
 function clusterStake(state: Overlay, block: BlockContext): number {

@@ -73,6 +73,12 @@ export function renewRemovals(state: Overlay): void {
   }
 }
 
+/** Version 1 did not write that a case wanted what it found done. */
+export function addLaterCause(state: Overlay, subject: string, { by, height }: Pick<RemovalRecord, 'by' | 'height'>): void {
+  const known = state.read<RemovalRecord>(governanceKeys.removal(subject));
+  if (known && known.height <= height) addCause(state, { ...known, by });
+}
+
 /** By one that wanted it, or altogether. */
 export function takeBackRemoval(state: Overlay, named: string, by?: string): void {
   const former = state.records<RemovalRecord>(governanceKeys.removal(formerOf(named, '')));

@@ -1,4 +1,5 @@
 // At the first block of version 2: what version 1 wrote and is still read gets what the new rules look for in it.
+import { renewCases } from '../court/renewCases.js';
 import { renewRemovals } from '../governance/removals.js';
 import type { BlockContext } from '../operation.js';
 import { renewPlaced } from '../placement/placedPods.js';
@@ -14,5 +15,6 @@ export function renewRecords(state: Overlay, block: BlockContext): void {
   changeMembers(state, block, (members) => [...members]);
   renewPlaced(state, block);
   renewRemovals(state);
+  renewCases(state, block);
   renewLiabilities(state, (id) => slashOf(state, id).account);
 }

@@ -109,3 +109,40 @@ it('arbitrators whom somebody made up before sit on no panel; those of the genes
   const { transactionId } = chain.run('bank', 'case.open', { category: 'Economic', respondent: keyOf('processor').publicKey, remedy: 'Compensation', subject: '', amount: 800 * BPI, claim: 'a test', evidence: [] });
   expect(chain.draw(transactionId).toSorted()).toEqual(honest);
 });
+
+describe('a case that was opened before', () => {
+  const owner = keyOf('owner-a').publicKey;
+  const sue = (changes: Partial<Payloads['case.open']>) =>
+    chain.run('bank', 'case.open', { category: 'Economic', respondent: owner, remedy: 'Compensation', subject: '', amount: 1_000 * BPI, claim: 'a test', evidence: [], ...changes }).transactionId;
+  const hear = (caseId: string, award: number | null) => (chain.judge(caseId, chain.draw(caseId).map(() => award)), caseId);
+  const close = (caseId: string) => chain.pass(chain.case(caseId).deadline - chain.header.timestamp);
+  beforeEach(() => chain.registerArbitrators());
+
+  it('keeps the stake that is on its way out', () => {
+    chain.run('owner-a', 'stake.unbond', { amount: 1_000 * BPI });
+    const caseId = hear(sue({ amount: 2_000 * BPI }), 1_900 * BPI);
+    switchToVersion2();
+    chain.pass(12 * DAY);
+    expect(chain.account('owner-a').balance).toBeLessThan(BPI);
+    close(caseId);
+    expect([chain.case(caseId).state, chain.case(caseId).unpaid]).toEqual(['Closed', undefined]);
+  });
+
+  it('keeps the upper limit of its award', () => {
+    chain.run('owner-a', 'node.commit', nodeCommit('a'));
+    const caseId = sue({ subject: 'node/a' });
+    switchToVersion2();
+    expect(chain.run('owner-a', 'node.commit', nodeCommit('b')).outcome).toBe('applied');
+    expect(chain.case(hear(caseId, 1_000 * BPI)).decisions).toMatchObject([{ award: 1_000 * BPI }]);
+  });
+
+  it.each([[0, true], [null, false]])('keeps a node removed whose first removal is overturned, if it was upheld (%s): %s', (award, isRemoved) => {
+    const against = { remedy: 'RemoveNode', respondent: keyOf('node-operator').publicKey, subject: 'node/eu-1', amount: 0 } as const;
+    const first = hear(sue(against), 0);
+    hear(sue(against), award);
+    switchToVersion2();
+    chain.run('node-operator', 'case.appeal', { caseId: first, grounds: 'on' });
+    hear(first, null);
+    expect(chain.record(governanceKeys.removal('node/eu-1')) !== undefined).toBe(isRemoved);
+  });
+});
