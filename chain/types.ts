@@ -171,6 +171,7 @@ export interface NodeCommitment {
   /** Resources besides those above, as nvidia.com/gpu, in whole units; left out when it has none. */
   extended?: Record<string, number>;
   blsPublicKey: string;
+  /** Checked under protocol version 1 only. */
   blsProofOfPossession: string;
   commitmentSignature: string;
   /** TPM quote; null = not attested, and said so wherever the node is shown. */

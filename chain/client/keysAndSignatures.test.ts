@@ -63,9 +63,9 @@ describe('signNodeCommitment', () => {
   it('is accepted by the ledger, and by no other chain', () => {
     const commitment = signNodeCommitment({ chainId: 'enc-test', ...fields }, createNodeKey().privateKey);
     expect(commitment).not.toHaveProperty('chainId');
-    expect(commitmentFault('enc-test', commitment)).toBeUndefined();
-    expect(commitmentFault('another', commitment)).toBe('BadCommitment');
-    expect(commitmentFault('enc-test', { ...commitment, region: 'US' })).toBe('BadCommitment');
+    expect(commitmentFault('enc-test', commitment, 1)).toBeUndefined();
+    expect(commitmentFault('another', commitment, 1)).toBe('BadCommitment');
+    expect(commitmentFault('enc-test', { ...commitment, region: 'US' }, 1)).toBe('BadCommitment');
   });
 });
 

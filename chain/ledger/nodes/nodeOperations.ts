@@ -36,7 +36,7 @@ function commit({ payload: commitment, body: { sender }, state, block }: Operati
   mustHaveOwnKey(state, commitment);
   if (!existing) mustBeIdentified(state, block, sender);
   mustHaveStake(state, block, sender, existing ? 0 : 1);
-  mustBeSigned(block, commitment);
+  mustBeSigned(state, block, commitment);
   const attested = attestationOf(state, block, commitment);
   mustBeAnother(state, [existing ? undefined : sender, attested?.keyHash]);
   const { region, zone, cpuMillis, memoryBytes } = commitment;
@@ -113,8 +113,8 @@ function mustHaveStake(state: Overlay, block: BlockContext, operator: string, ad
     );
 }
 
-function mustBeSigned({ genesis }: BlockContext, commitment: NodeCommitment): void {
-  const fault = commitmentFault(genesis.chainId, commitment);
+function mustBeSigned(state: Overlay, { genesis, height }: BlockContext, commitment: NodeCommitment): void {
+  const fault = commitmentFault(genesis.chainId, commitment, protocolAt(state, height));
   if (fault === 'BadCommitment')
     throw new Refusal(
       fault,

@@ -33,15 +33,21 @@ describe('node.commit', () => {
     ['a region other than that signed', () => ({ ...nodeCommit(), region: 'US' }), 'BadCommitment'],
     ["another node's signature", () => ({ ...nodeCommit(), commitmentSignature: nodeCommit('us-1').commitmentSignature }), 'BadCommitment'],
     ['a signature that is no point', () => ({ ...nodeCommit(), commitmentSignature: '00'.repeat(96) }), 'BadCommitment'],
-    [
-      "another key's proof of possession",
-      () => nodeCommit('eu-1', { blsProofOfPossession: nodeCommit('us-1').blsProofOfPossession }),
-      'BadPossession',
-    ],
+    ["another's key with its proof of possession", () => nodeCommit('eu-1', { blsPublicKey: nodeCommit('us-1').blsPublicKey, blsProofOfPossession: nodeCommit('us-1').blsProofOfPossession }), 'BadCommitment'],
+    ['the key and the signature at infinity', () => ({ ...nodeCommit(), blsPublicKey: `c0${'00'.repeat(47)}`, commitmentSignature: `c0${'00'.repeat(95)}` }), 'BadCommitment'],
   ];
   it.each(forged)('refuses %s', (_name, commitment, code) => {
-    expect(chain.run('node-operator', 'node.commit', commitment())).toMatchObject({ outcome: 'refused', code });
-    expect(node()).toBeUndefined();
+    for (const protocol of [1, 2]) {
+      chain = new TestChain(testGenesis({ protocol }));
+      expect(chain.run('node-operator', 'node.commit', commitment())).toMatchObject({ outcome: 'refused', code });
+      expect(node()).toBeUndefined();
+    }
+  });
+
+  it.each([[1, 'BadPossession'], [2, 'Committed']])("by version %i, signed by its own key beside another's proof of possession: %s", (protocol, code) => {
+    chain = new TestChain(testGenesis({ protocol }));
+    expect(commit('eu-1', { blsProofOfPossession: nodeCommit('us-1').blsProofOfPossession })).toMatchObject({ code });
+    expect(node() !== undefined).toBe(code === 'Committed');
   });
 
   it('refuses a commitment for another chain', () => {
