@@ -41,8 +41,8 @@ export class EndpointBeats {
   /** How each has answered last, or how the ledger has it. So it is told where there was no time to ask: one that is left out of a beat would lose its calls. */
   #micros: Answers = new Map();
   #readAt = performance.now();
-  /** When a change got no answer, or the last of the looks that failed after it. */
-  #doubtedAt = -Infinity;
+  /** When a change got no answer, or the last of the looks that failed after it. At first it is those of the agent before. */
+  #doubtedAt = performance.now();
   readonly #refused = boundedCache<true>(4_096, { ttl: REFUSAL_STANDS_MS });
   #stopped = false;
   #looking = false;

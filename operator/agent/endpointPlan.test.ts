@@ -17,6 +17,9 @@ describe('planOf', () => {
     ['leaves its place to one that pauses, and gives it none', { wanted: [endpoint(1)], pausing: [endpoint(2), endpoint(3)], known: knownOf(endpoint(1), endpoint(2)) }, [[], []]],
     ['removes nothing while it is not known who serves', { complete: false, known: knownOf(endpoint(1)) }, [[], []]],
     ['puts an address again that is on another node now', { wanted: [endpoint(1)], known: knownOf(endpoint(1, { nodeId: 'eu-2' })) }, [['1'], []]],
+    ['removes an address that is now on a node that is not committed', { wanted: [endpoint(1)], known: knownOf(endpoint(1, { nodeId: 'eu-2' })), isCommitted: (node) => node === 'eu-2' }, [[], ['1']]],
+    ['removes one that pauses on another node', { pausing: [endpoint(1)], known: knownOf(endpoint(1, { nodeId: 'eu-2' })) }, [[], ['1']]],
+    ['keeps what its own node has signed before and cannot now', { wanted: [endpoint(1)], known: knownOf(endpoint(1)), sign: () => undefined }, [[], []]],
     ['waits for the node to be committed', { wanted: [endpoint(1)], isCommitted: () => false }, [[], []]],
     ['leaves to others what it has no key for', { wanted: [endpoint(1)], sign: () => undefined }, [[], []]],
   ])('%s', (_name, changes, expected) => expect(plan(changes)).toEqual(expected));

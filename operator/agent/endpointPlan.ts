@@ -64,11 +64,14 @@ export interface EndpointPlan {
 export function planOf({ wanted, pausing, complete, known, isCommitted, sign }: EndpointFacts): EndpointPlan {
   const byId = new Map(wanted.map((endpoint) => [idOf(endpoint), endpoint]));
   const signed = [...byId.values()].filter(({ nodeId }) => isCommitted(nodeId)).flatMap((endpoint) => sign(endpoint) ?? []);
-  const kept = new Set(pausing.map(idOf));
-  const unwanted = complete ? [...known.values()].filter((endpoint) => !byId.has(idOf(endpoint))) : [];
+  const replaced = new Set(signed.map(idOf));
+  const kept = new Map(pausing.map((endpoint) => [idOf(endpoint), endpoint]));
+  // An address that has gone to another node is not the old node's any more, also while the new one cannot sign for it.
+  const isAmong = (those: ReadonlyMap<string, WantedEndpoint>, endpoint: ServiceEndpoint) => those.get(idOf(endpoint))?.nodeId === endpoint.nodeId;
+  const unwanted = complete ? [...known.values()].filter((endpoint) => !replaced.has(idOf(endpoint)) && !isAmong(byId, endpoint)) : [];
   return {
     put: signed.filter((endpoint) => !isDeepStrictEqual(known.get(idOf(endpoint)), endpoint)),
-    remove: unwanted.filter((endpoint) => !kept.has(idOf(endpoint))),
+    remove: unwanted.filter((endpoint) => !isAmong(kept, endpoint)),
     silent: new Set(unwanted.map(idOf)),
   };
 }

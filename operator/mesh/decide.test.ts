@@ -67,6 +67,11 @@ describe('calls go to', () => {
     });
   });
 
+  it('what agents announced, in the same order whichever answers fastest', () => {
+    const urls = ['tcp://192.0.2.1:9000', 'tcp://192.0.2.2:9000'];
+    expect([urls, urls.toReversed()].map((order) => decide(facts({ service: service('ledger'), decided: healthy(...order) })).targets.map(({ address }) => address))).toEqual([['192.0.2.1', '192.0.2.2'], ['192.0.2.1', '192.0.2.2']]);
+  });
+
   it('not to a node whose name Kubernetes would refuse', () => {
     const decided = { ...healthy(), targets: [{ url: 'tcp://192.0.2.1:9000', nodeId: 'a..b', weight: 1_000 }] };
     expect(decide(facts({ service: service('ledger'), decided, believed: new Set(['a..b']) }))).toMatchObject({ targets: [], faults: [{ code: 'NoCalls' }] });
@@ -76,7 +81,7 @@ describe('calls go to', () => {
     const announced = healthy('tcp://192.0.2.1:9000', 'http://192.0.2.1:8080', 'http://db.example:8080');
     const ports = [{ name: 'http', port: 80, targetPort: 8080 }, { name: 'db', port: 9000 }];
     const { targets, faults } = decide(facts({ service: service('ledger', ports), decided: announced }));
-    expect(targets.map(({ port, servicePort }) => [port, servicePort.name])).toEqual([[9000, 'db'], [8080, 'http']]);
+    expect(targets.map(({ port, servicePort }) => [port, servicePort.name])).toEqual([[8080, 'http'], [9000, 'db']]);
     expect(faults.map(({ message }) => message)).toEqual([expect.stringContaining('http://db.example:8080 gets no calls')]);
     expect(codes({ service: service('ledger', [ports[0]!, { name: 'x', port: 1 }]), decided: healthy('tcp://192.0.2.1:9000') })).toEqual(['BadPort']);
     expect(served({ service: service('ledger'), decided: healthy('tcp://192.0.2.1:9000') })).toEqual(['192.0.2.1:9000']);

@@ -51,7 +51,8 @@ const isSpecial = (address: string): boolean => (isIPv4(address) ? SPECIAL.ipv4.
 function toAnnounced({ service, decided, believed }: MeshFacts): MeshDecision {
   const { ports = [], ipFamilies } = service.spec;
   const faults: Fault[] = [];
-  const targets = (decided?.targets ?? []).flatMap(({ url, nodeId }): Target[] => {
+  // The chain orders them by weight, which changes with every answer's time and which a slice does not have.
+  const targets = (decided?.targets ?? []).toSorted((a, b) => (a.url < b.url ? -1 : 1)).flatMap(({ url, nodeId }): Target[] => {
     const { host: address = '', port = 0 } = endpointAddress(url) ?? {};
     const servicePorts = ports.length === 1 ? ports : ports.filter(({ port: own, targetPort = own }) => targetPort === port);
     if (!believed.has(nodeId)) faults.push({ code: 'NoCalls', message: `${url} gets no calls: node ${nodeId} is of an account whose endpoints do not count here; name it in the operator's --node-accounts (chart: accounts.nodes)` });

@@ -1,5 +1,6 @@
 import { describe, expect, it, vi } from 'vitest';
 import { COMMITTED_LABELS } from '../../api/labels.js';
+import { ChainError } from '../../chain/client/chainError.js';
 import { TestChain } from '../../chain/ledger/testing/testChain.js';
 import { isLeft } from '../journal/deed.js';
 import { ChainWriter } from '../ledger/chainWriter.js';
@@ -57,6 +58,19 @@ describe('a Service whose calls the chain shares', () => {
     now.decided = { ...now.decided, height: 9, targets: now.decided.targets.slice(1) };
     expect(await pass()).toHaveProperty('receiptId');
     expect(served()).toEqual(['10.0.0.2']);
+  });
+  it('loses a pod without waiting for the receipt of the write before, and is told when that comes or fails', async () => {
+    const { now, events, served, client, pass } = world();
+    const submit = client.submit.bind(client);
+    const held: { go: () => void; fail: (error: Error) => void }[] = [];
+    vi.spyOn(client, 'submit').mockImplementation((...args) => new Promise<void>((go, fail) => held.push({ go, fail })).then(() => submit(...args)));
+    expect(await pass()).toEqual({});
+    now.pods = [pod(2)];
+    await pass();
+    expect([served(), events]).toEqual([['10.0.0.2'], []]);
+    held[0]!.go();
+    held[1]!.fail(new ChainError('Timeout', 'no block'));
+    await vi.waitFor(() => expect(events.map(({ reason }) => reason).sort()).toEqual(['CallsShared', 'Timeout']));
   });
   it('has each write of a slice leave a trace of its own, or a receipt would be lost, or given for another write', async () => {
     const { now, journal, slices, pass } = world();

@@ -1,13 +1,15 @@
 // Leads the calls of each Service that asks for it where the chain decided, by EndpointSlices: gather → decide → apply. Keys are namespace/name.
 import { boundedCache } from '../../api/boundedCache.js';
 import { COMMITTED_LABELS, SLICE_MARK } from '../../api/labels.js';
+import { settlesWithin } from '../../api/settlesWithin.js';
 import { hashOfJson } from '../../chain/client/hashOfJson.js';
-import type { ChainClient } from '../../chain/client/types.js';
+import type { ChainClient, FinalisedResult } from '../../chain/client/types.js';
 import type { Doable, Journal } from '../journal/journal.js';
 import type { NodeAccounts } from '../ledger/nodeAccounts.js';
 import { nodesOf, type Resolved } from '../resolver/serviceTable.js';
 import type { PassResult, Reconciler } from '../runtime/controller.js';
 import type { EventRecorder } from '../runtime/eventRecorder.js';
+import { describeError } from '../../kube/describeError.js';
 import type { Informer } from '../../kube/informer.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
 import { RESOURCES, type Node, type Pod, type Service } from '../../kube/kubeObject.js';
@@ -35,6 +37,8 @@ export interface ServiceSources {
 /** Kubernetes keeps events for an hour: what is still wrong then is told again. */
 const TOLD_MS = 10 * 60_000;
 const TELL_AGAIN_MS = 30 * 60_000;
+/** The journal sees to one that takes longer: a pod that goes loses its calls also while the chain stands still. */
+const RECEIPT_MS = 500;
 
 function reasonOf({ targets }: MeshDecision, decided: Resolved | undefined): string {
   const served = [...new Set(targets.map(({ pod, address }) => pod?.name ?? address))];
@@ -65,13 +69,22 @@ export class ServiceReconciler implements Reconciler {
     // No slice is emptied before those in its place are there.
     const { faults, receipt } = await journal.carryOut(changes.map((slice) => this.#deedOf(service, slice, present, reason)), 'until one fails');
     for (const fault of faults.values()) throw fault;
-    const receiptId = (await receipt)?.transactionId;
-    if (receiptId) await this.sources.events.record(service, { type: 'Normal', reason: 'CallsShared', note: `${reason} (receipt ${receiptId})`, action: 'ShareCalls' });
+    const result = receipt ? await this.#shared(key, service, reason, receipt) : { quiet: 'its calls go where the chain decided' };
     const wrong = [...decision.faults, ...(await this.#others.faultsOf(service))];
     await this.#tell(service, wrong);
     const againMs = decision.againMs ?? (wrong.length > 0 ? TELL_AGAIN_MS : undefined);
-    const again = againMs === undefined ? {} : { againMs };
-    return receiptId ? { receiptId, ...again } : { quiet: 'its calls go where the chain decided', ...again };
+    return againMs === undefined ? result : { ...result, againMs };
+  }
+
+  /** The event comes with the receipt, which may be after the pass. */
+  async #shared(key: string, service: Service, reason: string, receipt: Promise<FinalisedResult>): Promise<PassResult> {
+    const told = receipt.then(async ({ transactionId: receiptId }) => {
+      await this.sources.events.record(service, { type: 'Normal', reason: 'CallsShared', note: `${reason} (receipt ${receiptId})`, action: 'ShareCalls' });
+      return { receiptId };
+    });
+    if (await settlesWithin(told, RECEIPT_MS)) return told;
+    told.catch((error: unknown) => this.showFailure(key, describeError(error)));
+    return {};
   }
 
   /** What pods serve, the operator sees itself. */

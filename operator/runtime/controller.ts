@@ -9,7 +9,7 @@ import { WorkQueue, type QueueOptions, type Timers } from './workQueue.js';
 
 /** What a pass did, or why it did nothing; `againMs` asks for another pass later. */
 export interface PassResult {
-  /** Receipt of the pass; none for a quiet one (docs/adr/0004). */
+  /** Receipt of the pass; none for a quiet one (docs/adr/0004), or where it is still to come. */
   receiptId?: string;
   quiet?: string;
   againMs?: number;

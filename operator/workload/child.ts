@@ -5,8 +5,8 @@ import { API_VERSION, GENERATION_MARK, LABELS, TEMPLATE_MARK } from '../../api/l
 import { RESOURCES, trueCondition, type Deployment, type Job, type KubeObject, type ResourceType } from '../../kube/kubeObject.js';
 import { hashOfTemplate, podTemplate } from './podTemplate.js';
 
-/** Tries of a Job's pods before it fails. */
-const BACKOFF_LIMIT = 3;
+/** For each replica of a Job, which counts the failures of all together, and among them pods that were preempted or lost their node. */
+const RETRIES = 3;
 
 /** The first new pods of a group would wait for the others, which wait for them to be ready. */
 const ALL_AT_ONCE = { type: 'RollingUpdate', rollingUpdate: { maxSurge: '100%' } };
@@ -34,14 +34,16 @@ export function wantedChild(workload: Workload): KubeObject & { spec: Record<str
     spec:
       kind === 'Deployment'
         ? { replicas, paused: false, selector: selectorOf(workload), template, ...(strategy && { strategy }) }
-        : { parallelism: replicas, completions: replicas, backoffLimit: BACKOFF_LIMIT, template },
+        : { parallelism: replicas, completions: replicas, backoffLimit: RETRIES * replicas, template },
   };
 }
 
 /** Whatever others have written into its template when it was made, as a registry's mirror: that cannot be changed, and applying it again would fail. */
 export function isJobOf({ metadata, spec }: Job, workload: Workload): boolean {
   const isCurrent = metadata.annotations?.[GENERATION_MARK] === String(workload.metadata.generation);
-  return workload.spec.kind === 'Job' && isCurrent && spec['parallelism'] === workload.spec.replicas && spec['backoffLimit'] === BACKOFF_LIMIT;
+  const { kind, replicas } = workload.spec;
+  // Earlier versions gave all replicas together the retries of one.
+  return kind === 'Job' && isCurrent && spec['parallelism'] === replicas && [RETRIES * replicas, RETRIES].some((limit) => limit === spec['backoffLimit']);
 }
 
 export interface JobEnd {

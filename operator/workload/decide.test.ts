@@ -3,8 +3,8 @@ import { FINALIZER, GENERATION_MARK, GENERATION_OFFSET, LABELS, RUNTIME_LABELS }
 import { sample } from '../../api/testing/samples.js';
 import type { WorkloadState } from '../../chain/types.js';
 import type { Verdict } from '../../policy/types.js';
-import type { Pod } from '../../kube/kubeObject.js';
-import { endOf, wantedChild } from './child.js';
+import type { Job, Pod } from '../../kube/kubeObject.js';
+import { endOf, isJobOf, wantedChild } from './child.js';
 import { plan } from './decide.js';
 import { AppliedChildren, registrationOf, type SeenWorkload } from './gather.js';
 import { failure, status } from './status.js';
@@ -216,8 +216,14 @@ describe('wantedChild', () => {
     object.spec.replicas = 3;
     expect(wantedChild(object)).toMatchObject({
       kind: 'Job',
-      spec: { parallelism: 3, completions: 3, template: { spec: { restartPolicy: 'Never' } } },
+      spec: { parallelism: 3, completions: 3, backoffLimit: 9, template: { spec: { restartPolicy: 'Never' } } },
     });
+  });
+  it.each([[12, true], [3, true], [100, false]])('takes a Job of four replicas with a backoffLimit of %i for its own: %s', (backoffLimit, isOwn) => {
+    const { object } = seen({ kind: 'Job' });
+    object.spec.replicas = 4;
+    const job = wantedChild(object);
+    expect(isJobOf({ ...job, spec: { ...job.spec, backoffLimit } } as Job, object)).toBe(isOwn);
   });
   it('registers the same data whatever the order it is written in', () => {
     const { object } = seen({});
