@@ -54,6 +54,9 @@ export const PLACE_LABELS = {
   zone: `${GROUP}.node-restriction.kubernetes.io/zone`,
 } as const;
 
+/** Key of a taint with which a node may come; the operator takes it off when pods can be placed there. */
+export const STARTUP_TAINT = `${GROUP}/uncommitted`;
+
 /** Labels of nodes by which policies and EncClusters know the committed region (docs/operations/nodes.md). */
 export const REGION_LABELS: readonly string[] = [LABELS.region, COMMITTED_LABELS.region, PLACE_LABELS.region];
 

@@ -4,6 +4,7 @@ import os from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parseAllDocuments } from 'yaml';
+import { STARTUP_TAINT } from '../api/labels.js';
 import { parseSettings } from '../cli/bpci/cluster/settings.js';
 import { ensureBinaries } from '../e2e/cluster/build/ensureBinaries.js';
 import { programEnvironment, providerContext } from '../e2e/cluster/config.js';
@@ -180,8 +181,16 @@ it('gives every pod the labels and annotations that the cluster asks for, and ke
   for (const object of [...objects, ...claims]) if (object) expect(object).toMatchObject({ metadata: { labels: { team: 'a' } } });
   for (const { metadata, spec } of pods) {
     expect(metadata).toMatchObject({ labels: { team: 'a' }, annotations: { note: 'b' } });
-    expect(spec).toMatchObject({ nodeSelector: { 'kubernetes.io/os': 'linux' } });
+    expect(spec).toMatchObject({ nodeSelector: { 'kubernetes.io/os': 'linux' }, tolerations: [{ key: STARTUP_TAINT, operator: 'Exists' }] });
   }
+});
+
+it('keeps the agent with the account to some nodes, while the others go to all', async () => {
+  const { stdout } = await template(chart, '-s', 'templates/node-agent.yaml', '--set', 'nodeAgent.accountNodeSelector.pool=fixed,nodeAgent.nodeSelector.disk=ssd,nodeAgent.tolerations[0].key=gpu');
+  const [others, account] = parseAllDocuments(stdout).flatMap((document) => (document.toJSON() as Templated | null)?.spec?.template?.spec ?? []);
+  const tolerations = [{ key: 'gpu' }, { key: STARTUP_TAINT }];
+  expect([account, others]).toMatchObject([{ nodeSelector: { pool: 'fixed', disk: 'ssd' }, tolerations }, { nodeSelector: { disk: 'ssd' }, tolerations }]);
+  expect(others).not.toHaveProperty('nodeSelector.pool');
 });
 
 it('adds affinity to what keeps the pods of a program apart', async () => {

@@ -183,6 +183,8 @@ nodeAgent:
   resources:
     requests: { cpu: 20m, memory: 128Mi }
     limits: { memory: 384Mi }
+  # Further labels of the node for the one agent that holds the account, as of a pool that does not scale. What follows holds for the DaemonSet too.
+  accountNodeSelector: {}
   nodeSelector: {}
   tolerations: []
   affinity: {}

@@ -98,7 +98,7 @@ roleRef: { apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: enc-ope
 subjects:
   - { kind: ServiceAccount, name: enc-operator, namespace: enc-system }
 ---
-# Other labels of a node admit it or draw pods, and taints keep them away: those are an administrator's to change.
+# Other labels of a node admit it or draw pods, and taints keep them away: those are an administrator's to change, but for the one with which a node waits for its commitment.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -118,15 +118,20 @@ spec:
       expression: oldObject.metadata.?labels.orValue({})
     - name: after
       expression: object.metadata.?labels.orValue({})
+    - name: untaints
+      expression: >-
+        dyn(object.spec).all(key, key == 'taints' || (key in dyn(oldObject.spec) && dyn(object.spec)[key] == dyn(oldObject.spec)[key]))
+        && dyn(oldObject.spec).all(key, key == 'taints' || key in dyn(object.spec))
+        && object.spec.?taints.orValue([]) == oldObject.spec.?taints.orValue([]).filter(taint, taint.key != 'enc.metanode.io/uncommitted')
   validations:
     - expression: >-
         variables.after.all(key, key in variables.own || (key in variables.before && variables.before[key] == variables.after[key]))
         && variables.before.all(key, key in variables.own || key in variables.after)
-        && object.spec == oldObject.spec
+        && (object.spec == oldObject.spec || variables.untaints)
         && object.metadata.?annotations.orValue({}) == oldObject.metadata.?annotations.orValue({})
         && object.metadata.?finalizers.orValue([]) == oldObject.metadata.?finalizers.orValue([])
         && object.metadata.?ownerReferences.orValue([]) == oldObject.metadata.?ownerReferences.orValue([])
-      message: the operator changes nothing of a node but its labels enc.metanode.io/region and enc.metanode.io/zone
+      message: the operator changes nothing of a node but its labels enc.metanode.io/region and enc.metanode.io/zone, and takes off no taint but enc.metanode.io/uncommitted
       reason: Forbidden
 ---
 apiVersion: admissionregistration.k8s.io/v1

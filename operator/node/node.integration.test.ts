@@ -2,7 +2,10 @@
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { STARTUP_TAINT } from '../../api/labels.js';
+import { nodeCommit } from '../../chain/ledger/testing/samplePayloads.js';
 import { ReadyChain } from '../../chain/ledger/testing/readyChain.js';
+import { stateKeys, type NodeRecord } from '../../chain/types.js';
 import { startControlPlane, type ControlPlane } from '../../e2e/cluster/controlPlane.js';
 import { kubectlFor } from '../../e2e/stack/kubectl.js';
 import { writeServiceAccountKubeconfig } from '../../e2e/stack/serviceAccountKubeconfig.js';
@@ -83,6 +86,34 @@ it.each<[string, object]>([
   ['an owner, with which it would go', { metadata: { ownerReferences: [{ apiVersion: 'v1', kind: 'Node', name: 'us-1', uid: 'u' }] } }],
 ])('gets nothing else from the operator: not %s', async (_what, patch) => {
   await expect(change(own, patch)).rejects.toMatchObject({ code: 'Forbidden', message: expect.stringMatching(/changes nothing of a node but/) as string });
+});
+
+describe('a node that comes with the startup taint', () => {
+  const NEW = RESOURCES.Node.path('new');
+  const [ours, theirs] = [{ key: STARTUP_TAINT, effect: 'NoSchedule' }, { key: 'gpu', effect: 'NoExecute', timeAdded: '2026-01-01T00:00:00Z' }];
+  const tried = (spec: object) => own.patch(NEW, 'application/merge-patch+json', { spec }, { dryRun: 'All' });
+  beforeAll(async () => {
+    await admin.create(RESOURCES.Node.collection, { metadata: { name: 'new' }, spec: { unschedulable: true } });
+    await admin.patch(`${NEW}/status`, 'application/strategic-merge-patch+json', { status: { conditions: [{ type: 'Ready', status: 'True' }] } });
+    await admin.patch(NEW, 'application/merge-patch+json', { spec: { taints: [ours, theirs] } });
+  });
+
+  it.each<[string, object]>([
+    ['another taint taken off', { taints: [] }],
+    ['a taint changed', { taints: [{ ...theirs, effect: 'NoSchedule' }] }],
+    ['ours made to evict', { taints: [{ ...ours, effect: 'NoExecute' }, theirs] }],
+    ['the end of a cordon', { taints: [theirs], unschedulable: null }],
+    ['a range of addresses', { taints: [theirs], podCIDR: '10.9.0.0/24', podCIDRs: ['10.9.0.0/24'] }],
+  ])('gets from the operator not %s', async (_what, spec) => {
+    await expect(tried(spec)).rejects.toMatchObject({ code: 'Forbidden', message: expect.stringMatching(/takes off no taint but/) as string });
+  });
+
+  it('loses that one when it is committed', async () => {
+    expect((await admin.get<Node>(NEW)).spec?.taints).toEqual([ours, theirs]);
+    client.commit([ledger.sign('node-operator', 'node.commit', nodeCommit('new'))]);
+    await soon(async () => expect((await admin.get<Node>(NEW)).spec?.taints).toEqual([theirs]));
+    await soon(() => expect(ledger.record<NodeRecord>(stateKeys.node('new'))!.taints.map(({ key }) => key)).not.toContain(STARTUP_TAINT));
+  });
 });
 
 it('gives a free volume to a claim, and changes nothing else of any', async () => {

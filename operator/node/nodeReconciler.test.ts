@@ -1,4 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
+import { STARTUP_TAINT } from '../../api/labels.js';
 import { nodeCommit, nodeReport } from '../../chain/ledger/testing/samplePayloads.js';
 import { TestChain } from '../../chain/ledger/testing/testChain.js';
 import { keyOf, testGenesis } from '../../chain/ledger/testing/testGenesis.js';
@@ -38,6 +39,34 @@ it('looks no more at a node that has left both the cluster and the ledger', asyn
   const { pass, ledger } = reconciling({ node: () => undefined });
   expect(ledger.run('node-operator', 'node.remove', { name: 'eu-1' })).toMatchObject({ code: 'Removed' });
   expect(await pass()).toEqual({ quiet: expect.any(String) as string });
+});
+
+describe('the startup taint', () => {
+  const TAINTED: Node = { ...MEASURED, metadata: { ...MEASURED.metadata, resourceVersion: '7' }, spec: { taints: [{ key: STARTUP_TAINT, effect: 'NoSchedule' }] } };
+
+  it('goes when the ledger has the node as ready, and is tried again where that has changed meanwhile', async () => {
+    const patch = vi.fn<Patch>().mockRejectedValueOnce(new KubeError('Conflict', 409, 'changed')).mockResolvedValue(MEASURED);
+    const { pass } = reconciling({ node: () => TAINTED, patch, protocol: 2 });
+    expect([(await pass()).againMs, (await pass()).againMs]).toEqual([500, undefined]);
+    expect(patch.mock.calls).toEqual([0, 1].map(() => [{ metadata: { resourceVersion: '7' }, spec: { taints: [] } }]));
+  });
+
+  it.each<[string, Given]>([
+    ['is not ready', { node: () => ({ ...TAINTED, status: {} }) }],
+    ['was not reported', { chain: { send: () => Promise.reject(new Error('no block')) } }],
+    ['is of an account whose nodes do not count', { nodeAccounts: new Set() }],
+  ])('stays on a node that %s', async (_name, given) => {
+    const patch = vi.fn<Patch>();
+    await reconciling({ node: () => TAINTED, patch, ...given }).pass().catch(() => undefined);
+    expect(patch).not.toHaveBeenCalled();
+  });
+});
+
+it('says why a label is taken off a node that nobody has committed', async () => {
+  const { pass, ledger, events } = reconciling({ node: () => MEASURED });
+  ledger.run('node-operator', 'node.remove', { name: 'eu-1' });
+  await pass();
+  expect(events).toEqual(['LabelTakenOff', 'LabelTakenOff']);
 });
 
 describe('a committed node', () => {

@@ -10,9 +10,10 @@ import type { EventRecorder } from '../runtime/eventRecorder.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
 import { isKubeError } from '../../kube/kubeError.js';
 import { RESOURCES, type Node, type Pod } from '../../kube/kubeObject.js';
-import { closes, decide, type NodeReport } from './decide.js';
+import { closes, decide, type NodeDecision, type NodeReport } from './decide.js';
 import { doubtOf } from './doubtOf.js';
-import { labelsToMend } from './placeLabels.js';
+import { labelsToMend, whyTakenOff } from './placeLabels.js';
+import { removeStartupTaint } from './startupTaint.js';
 
 class NodeReportRefused extends Error {
   constructor(
@@ -40,6 +41,14 @@ const LOOK_AGAIN_MS = 10 * 60_000;
 const APART_MS = 60_000;
 /** Reports within that time. A kubelet may change its node's labels without end, at the cost of the account and of everybody's place in blocks. */
 const MOST_REPORTS = 12;
+/** For the watch to tell of a node that has changed. */
+const CHANGED_MS = 500;
+
+/** On the ledger, after the pass; `record` is from before it. */
+function isKnownReady(record: NodeRecord | undefined, decision: NodeDecision, { receiptId }: PassResult): boolean {
+  if ('quiet' in decision) return record?.ready === true;
+  return decision.report.ready && (receiptId !== undefined || record!.ready);
+}
 
 export class NodeReconciler implements Reconciler {
   readonly name = 'Node';
@@ -67,6 +76,7 @@ export class NodeReconciler implements Reconciler {
     const decision = decide(name, node, record, { isDoubted: doubt !== undefined, ...(takesOthers ? { pods: podsOn(name) } : {}) });
     const result = 'quiet' in decision ? decision : await this.#report(node, decision, record!);
     if (fault) throw fault;
+    if (!(await this.#open(node, isKnownReady(record, decision, result)))) return { ...result, againMs: CHANGED_MS };
     return doubt || (record && !takesOthers) ? { ...result, againMs: LOOK_AGAIN_MS } : result;
   }
 
@@ -80,12 +90,18 @@ export class NodeReconciler implements Reconciler {
     const labels = node && labelsToMend(node.metadata.labels ?? {}, record);
     if (!labels) return { node };
     const { name, uid } = node.metadata;
+    for (const note of whyTakenOff(labels)) await this.sources.events.record(node, { type: 'Warning', reason: 'LabelTakenOff', note, action: 'Report' });
     try {
       return { node: await this.sources.api.patch<Node>(RESOURCES.Node.path(name), 'application/merge-patch+json', { metadata: { uid, labels } }) };
     } catch (error) {
       if (isKubeError(error, 'NotFound')) return { node };
       return { node, fault: error as Error };
     }
+  }
+
+  /** False when it has to be tried again. */
+  async #open(node: Node | undefined, isReady: boolean): Promise<boolean> {
+    return !node || !isReady || removeStartupTaint(this.sources.api, node);
   }
 
   async #report(node: Node | undefined, { report, canWait }: { report: NodeReport; canWait: boolean }, record: NodeRecord): Promise<PassResult> {

@@ -30,6 +30,10 @@ export function labelsToMend(labels: Labels, record: Place | undefined): Record<
   return changes.length > 0 ? Object.fromEntries(changes) : undefined;
 }
 
+/** For each label that `changes` take away: an autoscaler that gave it makes one node after another. */
+export const whyTakenOff = (changes: Readonly<Record<string, string | null>>): string[] =>
+  PARTS.filter((part) => changes[COMMITTED_LABELS[part]] === null).map((part) => `${COMMITTED_LABELS[part]} only repeats where an administrator says that the node stands: label the node, or its pool, with ${PLACE_LABELS[part]}`);
+
 /** Whether the node's own labels contradict its commitment: one whose region label has a name that commitments use speaks of its commitment, in both labels. */
 function contradicts(part: keyof Place, labels: Labels, committed: Place): boolean {
   const region = labels[LABELS.region];

@@ -69,7 +69,15 @@ it('asks for no place, and leaves no receipt, for who names it where nothing is 
   isThere = false;
   expect(await pass()).toEqual({ quiet: 'it is gone, and the ledger never had it' });
   expect(send).not.toHaveBeenCalled();
-  expect(failed).toHaveBeenCalledWith(pod, 'Unschedulable', expect.stringContaining('leave spec.schedulerName out'));
+  expect(failed).toHaveBeenCalledWith(pod, 'SchedulerError', expect.stringContaining('leave spec.schedulerName out'));
+});
+
+it.each([['Waiting', 'Unschedulable'], ['RefusedByPolicy', 'SchedulerError'], ['EmergencyHalt', 'SchedulerError']])('tells autoscalers of the answer %s as %s', async (code, reason) => {
+  const pod = { metadata: { name: 'p', namespace: 'free', uid: 'u' }, spec: { schedulerName: 'enc-scheduler', containers: [] } } as unknown as Pod;
+  const failed = vi.fn(async () => undefined);
+  const sources = { isEnforced: () => true, pod: () => pod, chain: { send: async () => ({ outcome: 'refused', code, reason: 'no', transactionId: 't', height: 1 }) }, metrics: createMetrics(), waiting: new WaitingPods({ addAfter: () => undefined }, () => 0), show: { failed }, cure: () => undefined, lost: () => undefined };
+  await new SchedulerReconciler(sources as unknown as SchedulerSources).reconcile('u');
+  expect(failed).toHaveBeenCalledWith(pod, reason, expect.any(String), undefined);
 });
 
 it.each([

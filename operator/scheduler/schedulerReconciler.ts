@@ -99,6 +99,9 @@ const BINDINGS_AT_ONCE = 24;
 /** Kubernetes writes within a second into a volume whose it is. */
 const TAKEN_MS = 60_000;
 
+/** Autoscalers add nodes for these. Funds are looked at only once one fits, which they would otherwise remove and add again. */
+const NEEDS_A_NODE = ['Waiting', 'InsufficientFunds', 'InArrears'];
+
 const TO_A_NODE: readonly PodStep['do'][] = ['request', 'bind', 'placeAgain'];
 
 /** Every node has a name. */
@@ -297,7 +300,7 @@ export class SchedulerReconciler implements Reconciler {
     if (code !== NOT_ADMITTED) this.sources.waiting.add(pod.metadata.uid, triedAt, { needsOthers: needsOthers(pod), priority: (pod as PodLike).spec?.priority ?? 0 });
     if (preemption && (await this.#defers(memory, preemption, height))) return { receiptId: transactionId, againMs: DEFERRED.ms };
     const nominated = preemption && (await this.#makeRoom(pod, preemption, height));
-    await this.sources.show.failed(pod, 'Unschedulable', this.#whyNot(pod, result), nominated);
+    await this.sources.show.failed(pod, NEEDS_A_NODE.includes(code) ? 'Unschedulable' : 'SchedulerError', this.#whyNot(pod, result), nominated);
     return { receiptId: transactionId, ...(code === NOT_ADMITTED ? { againMs: ANYWAY_MS } : {}) };
   }
 
@@ -340,7 +343,7 @@ export class SchedulerReconciler implements Reconciler {
     if (isExpected) return false;
     // The copy of the namespace may be behind.
     if ((memory.tooEarly += 1) <= TOO_EARLY_AT_MOST) throw new SchedulingError(NOT_ADMITTED, 'no verdict admitted it yet');
-    await this.sources.show.failed(pod, 'Unschedulable', `no EncCluster enforces namespace ${pod.metadata.namespace}, so that nothing is placed there by consensus: leave spec.schedulerName out`);
+    await this.sources.show.failed(pod, 'SchedulerError', `no EncCluster enforces namespace ${pod.metadata.namespace}, so that nothing is placed there by consensus: leave spec.schedulerName out`);
     return false;
   }
 

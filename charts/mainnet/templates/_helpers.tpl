@@ -149,9 +149,8 @@ imagePullSecrets:
 {{- end }}
 {{- end }}
 nodeSelector: {{- merge (dict) (default (dict) .values.nodeSelector) (dict "kubernetes.io/os" "linux") | toYaml | nindent 2 }}
-{{- with .values.tolerations }}
-tolerations: {{- toYaml . | nindent 2 }}
-{{- end }}
+{{- /* No node loses this taint before they run. */}}
+tolerations: {{- append (default (list) .values.tolerations) (dict "key" "enc.metanode.io/uncommitted" "operator" "Exists") | toYaml | nindent 2 }}
 {{- with .values.priorityClassName }}
 priorityClassName: {{ . }}
 {{- end }}

@@ -33,7 +33,8 @@ spec:
       automountServiceAccountToken: true
       enableServiceLinks: false
       securityContext: {{- include "mainnet.podSecurity" . | nindent 8 }}
-      {{- include "mainnet.placement" (dict "root" . "values" .Values.nodeAgent) | nindent 6 }}
+      {{- $selector := merge (dict) (default (dict) .Values.nodeAgent.accountNodeSelector) (default (dict) .Values.nodeAgent.nodeSelector) }}
+      {{- include "mainnet.placement" (dict "root" . "values" (merge (dict "nodeSelector" $selector) (omit .Values.nodeAgent "nodeSelector"))) | nindent 6 }}
       initContainers:
         {{- include "mainnet.join" (dict "root" . "kind" "account") | nindent 8 }}
       containers:
