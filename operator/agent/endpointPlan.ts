@@ -61,17 +61,18 @@ export interface EndpointPlan {
   silent: ReadonlySet<string>;
 }
 
+/** An address that has gone to another node is not the old node's any more, also while the new one cannot sign for it. */
+const idOnNode = (endpoint: WantedEndpoint): string => `${idOf(endpoint)} ${endpoint.nodeId}`;
+
 export function planOf({ wanted, pausing, complete, known, isCommitted, sign }: EndpointFacts): EndpointPlan {
   const byId = new Map(wanted.map((endpoint) => [idOf(endpoint), endpoint]));
   const signed = [...byId.values()].filter(({ nodeId }) => isCommitted(nodeId)).flatMap((endpoint) => sign(endpoint) ?? []);
   const replaced = new Set(signed.map(idOf));
-  const kept = new Map(pausing.map((endpoint) => [idOf(endpoint), endpoint]));
-  // An address that has gone to another node is not the old node's any more, also while the new one cannot sign for it.
-  const isAmong = (those: ReadonlyMap<string, WantedEndpoint>, endpoint: ServiceEndpoint) => those.get(idOf(endpoint))?.nodeId === endpoint.nodeId;
-  const unwanted = complete ? [...known.values()].filter((endpoint) => !replaced.has(idOf(endpoint)) && !isAmong(byId, endpoint)) : [];
+  const [serving, kept] = [new Set(wanted.map(idOnNode)), new Set(pausing.map(idOnNode))];
+  const unwanted = complete ? [...known.values()].filter((endpoint) => !replaced.has(idOf(endpoint)) && !serving.has(idOnNode(endpoint))) : [];
   return {
     put: signed.filter((endpoint) => !isDeepStrictEqual(known.get(idOf(endpoint)), endpoint)),
-    remove: unwanted.filter((endpoint) => !isAmong(kept, endpoint)),
+    remove: unwanted.filter((endpoint) => !kept.has(idOnNode(endpoint))),
     silent: new Set(unwanted.map(idOf)),
   };
 }

@@ -1,4 +1,4 @@
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { COMMITTED_LABELS } from '../../api/labels.js';
 import { ChainError } from '../../chain/client/chainError.js';
 import { TestChain } from '../../chain/ledger/testing/testChain.js';
@@ -71,6 +71,25 @@ describe('a Service whose calls the chain shares', () => {
     held[0]!.go();
     held[1]!.fail(new ChainError('Timeout', 'no block'));
     await vi.waitFor(() => expect(events.map(({ reason }) => reason).sort()).toEqual(['CallsShared', 'Timeout']));
+  });
+  it('waits for its receipt after 256 writes without one, and no more when one has come', async () => {
+    const { now, client, pass } = world();
+    const submit = client.submit.bind(client);
+    const held: (() => void)[] = [];
+    vi.spyOn(client, 'submit').mockImplementation((...args) => new Promise<void>((go) => held.push(go)).then(() => submit(...args)));
+    vi.useFakeTimers();
+    onTestFinished(() => void vi.useRealTimers());
+    const goesOn = async (write: number) => {
+      now.pods = write % 2 === 0 ? [pod(1), pod(2)] : [pod(2)];
+      const ended = vi.fn();
+      void pass().then(ended);
+      await vi.advanceTimersByTimeAsync(1_000);
+      return ended.mock.calls.length > 0;
+    };
+    for (let write = 0; write <= 256; write++) expect(await goesOn(write)).toBe(write < 256);
+    held[0]!();
+    await vi.advanceTimersByTimeAsync(1_000);
+    expect(await goesOn(257)).toBe(true);
   });
   it('has each write of a slice leave a trace of its own, or a receipt would be lost, or given for another write', async () => {
     const { now, journal, slices, pass } = world();

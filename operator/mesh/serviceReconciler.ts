@@ -39,6 +39,8 @@ const TOLD_MS = 10 * 60_000;
 const TELL_AGAIN_MS = 30 * 60_000;
 /** The journal sees to one that takes longer: a pod that goes loses its calls also while the chain stands still. */
 const RECEIPT_MS = 500;
+/** Then passes wait for theirs: in a long halt, pods that waver would fill the journal and the operator's room in the mempool. */
+const MOST_AHEAD = 256;
 
 function reasonOf({ targets }: MeshDecision, decided: Resolved | undefined): string {
   const served = [...new Set(targets.map(({ pod, address }) => pod?.name ?? address))];
@@ -50,6 +52,8 @@ export class ServiceReconciler implements Reconciler {
   /** What was last told of a Service, by its uid: the same is not told at every pass. */
   readonly #told = boundedCache<string>(10_000, { ttl: TOLD_MS });
   readonly #others: OthersSlices;
+  /** Passes that have written since a receipt came. */
+  #ahead = 0;
 
   constructor(private readonly sources: ServiceSources) {
     this.#others = new OthersSlices(sources.api);
@@ -79,10 +83,11 @@ export class ServiceReconciler implements Reconciler {
   /** The event comes with the receipt, which may be after the pass. */
   async #shared(key: string, service: Service, reason: string, receipt: Promise<FinalisedResult>): Promise<PassResult> {
     const told = receipt.then(async ({ transactionId: receiptId }) => {
+      this.#ahead = 0;
       await this.sources.events.record(service, { type: 'Normal', reason: 'CallsShared', note: `${reason} (receipt ${receiptId})`, action: 'ShareCalls' });
       return { receiptId };
     });
-    if (await settlesWithin(told, RECEIPT_MS)) return told;
+    if ((this.#ahead += 1) > MOST_AHEAD || (await settlesWithin(told, RECEIPT_MS))) return told;
     told.catch((error: unknown) => this.showFailure(key, describeError(error)));
     return {};
   }

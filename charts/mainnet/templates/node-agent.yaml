@@ -104,7 +104,7 @@ spec:
         {{- if and $hasTpm $tpm.groups }}
         supplementalGroups: {{ toJson $tpm.groups }}
         {{- end }}
-      {{- $selector := ternary (merge (dict) (default (dict) $tpm.nodeSelector) .Values.nodeAgent.nodeSelector) .Values.nodeAgent.nodeSelector $hasTpm }}
+      {{- $selector := ternary (merge (dict) (default (dict) $tpm.nodeSelector) (default (dict) .Values.nodeAgent.nodeSelector)) .Values.nodeAgent.nodeSelector $hasTpm }}
       {{- $affinity := dict }}
       {{- if and $tpm.resource (not $hasTpm) }}
       {{- $terms := list }}
