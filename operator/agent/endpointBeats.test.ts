@@ -79,6 +79,20 @@ describe('who serves a service', () => {
     await soon(() => expect(client.statements().map(({ operationType }) => operationType)).toContain('endpoint.remove'));
   });
 
+  it('is removed again, though the agent before sent it, and the ledger took it only after this one had read', async () => {
+    const [submit, submits] = [client.submit.bind(client), vi.spyOn(client, 'submit').mockReturnValueOnce(new Promise(() => undefined))];
+    wanted = [endpoint(1)];
+    const before = start();
+    await soon(() => expect(submits).toHaveBeenCalledOnce());
+    before.stop();
+    const reads = vi.spyOn(client, 'listState');
+    wanted = [];
+    start();
+    await soon(() => expect(reads).toHaveResolved());
+    await (await submit(...submits.mock.calls[0]!)).finalised();
+    await soon(() => expect(client.statements().map(({ operationType }) => operationType)).toContain('endpoint.remove'));
+  });
+
   it('is signed, measured and shared calls with; who stops answering gets none', async () => {
     start();
     await soon(() => expect(served()).toEqual([url(1), url(2)]));

@@ -140,7 +140,7 @@ livenessProbe:
 { name: MALLOC_MMAP_THRESHOLD_, value: "32768" }
 {{- end }}
 
-{{/* {root, values, component, affinity}: where pods may run. Those of a component that is named are kept apart; affinity: what the chart itself asks for otherwise */}}
+{{/* {root, values, component, affinity, nodeSelector}: where pods may run. Those of a component that is named are kept apart; affinity: what the chart itself asks for otherwise; nodeSelector: goes before that of the values */}}
 {{- define "mainnet.placement" -}}
 {{- with .root.Values.image.pullSecrets }}
 imagePullSecrets:
@@ -148,7 +148,7 @@ imagePullSecrets:
   - name: {{ . }}
 {{- end }}
 {{- end }}
-nodeSelector: {{- merge (dict) (default (dict) .values.nodeSelector) (dict "kubernetes.io/os" "linux") | toYaml | nindent 2 }}
+nodeSelector: {{- merge (dict) (default (dict) .nodeSelector) (default (dict) .values.nodeSelector) (dict "kubernetes.io/os" "linux") | toYaml | nindent 2 }}
 {{- /* No node loses this taint before they run. */}}
 tolerations: {{- append (default (list) .values.tolerations) (dict "key" "enc.metanode.io/uncommitted" "operator" "Exists") | toYaml | nindent 2 }}
 {{- with .values.priorityClassName }}

@@ -33,8 +33,7 @@ spec:
       automountServiceAccountToken: true
       enableServiceLinks: false
       securityContext: {{- include "mainnet.podSecurity" . | nindent 8 }}
-      {{- $selector := merge (dict) (default (dict) .Values.nodeAgent.accountNodeSelector) (default (dict) .Values.nodeAgent.nodeSelector) }}
-      {{- include "mainnet.placement" (dict "root" . "values" (merge (dict "nodeSelector" $selector) (omit .Values.nodeAgent "nodeSelector"))) | nindent 6 }}
+      {{- include "mainnet.placement" (dict "root" . "values" .Values.nodeAgent "nodeSelector" .Values.nodeAgent.accountNodeSelector) | nindent 6 }}
       initContainers:
         {{- include "mainnet.join" (dict "root" . "kind" "account") | nindent 8 }}
       containers:
@@ -104,14 +103,13 @@ spec:
         {{- if and $hasTpm $tpm.groups }}
         supplementalGroups: {{ toJson $tpm.groups }}
         {{- end }}
-      {{- $selector := ternary (merge (dict) (default (dict) $tpm.nodeSelector) (default (dict) .Values.nodeAgent.nodeSelector)) .Values.nodeAgent.nodeSelector $hasTpm }}
       {{- $affinity := dict }}
       {{- if and $tpm.resource (not $hasTpm) }}
       {{- $terms := list }}
       {{- range $key, $value := $tpm.nodeSelector }}{{ $terms = append $terms (dict "matchExpressions" (list (dict "key" $key "operator" "NotIn" "values" (list $value)))) }}{{ end }}
       {{- $affinity = dict "nodeAffinity" (dict "requiredDuringSchedulingIgnoredDuringExecution" (dict "nodeSelectorTerms" $terms)) }}
       {{- end }}
-      {{- include "mainnet.placement" (dict "root" . "values" (merge (dict "nodeSelector" $selector) (omit .Values.nodeAgent "nodeSelector")) "affinity" $affinity) | nindent 6 }}
+      {{- include "mainnet.placement" (dict "root" . "values" .Values.nodeAgent "nodeSelector" (ternary $tpm.nodeSelector (dict) $hasTpm) "affinity" $affinity) | nindent 6 }}
       containers:
         - name: node-offer
           image: {{ include "mainnet.image" . }}
