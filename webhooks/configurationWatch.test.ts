@@ -59,6 +59,8 @@ it.each([
 
 it.each([
   ['MempoolFull', 2],
+  ['InsufficientFunds', 2],
+  ['StalePolicyHeight', 2],
   ['Malformed', 1],
 ])('that is refused for %s is sent %i times', async (code, times) => {
   const submit = vi.fn().mockRejectedValueOnce(new ChainError('Refused', 'no', { refusal: { code, message: '' } })).mockResolvedValue({});

@@ -9,11 +9,14 @@ export const OF_ITSELF: ReadonlySet<string> = new Set(['Internal', 'NotAValidato
 /** Said of the payload, whoever sends it: no block takes that. */
 export const OF_ITS_FORM: ReadonlySet<string> = new Set(['Malformed', 'TooLarge', 'TooNew']);
 const POLICY_RACE: ReadonlySet<string> = new Set(['VerdictMismatch', 'UnknownPolicyHeight', 'StalePolicyHeight']);
+/** These end when it is made anew, or its sender has funds or its role again. */
+const CURABLE: ReadonlySet<string> = new Set([...POLICY_RACE, 'Expired', 'InsufficientFunds', 'NotPermitted']);
 
 const passes = (refusal?: Refusal): boolean => refusal !== undefined && (PASSING.has(refusal.code) || OF_ITSELF.has(refusal.code));
 
-/** To send it again is of no use. A faulty validator can choose among the other reasons. */
-export const isRefusedForGood = (error: unknown): boolean => error instanceof ChainError && error.code === 'Refused' && !passes(error.details.refusal);
+/** To make it anew and send it again is of no use. A faulty validator can choose among the other reasons. */
+export const isRefusedForGood = (error: unknown): boolean =>
+  error instanceof ChainError && error.code === 'Refused' && !passes(error.details.refusal) && !CURABLE.has(error.details.refusal?.code ?? '');
 
 /** Validators refuse a verdict because their policies moved on meanwhile. */
 export const isPolicyRace = (error: unknown): boolean => error instanceof ChainError && error.code === 'Refused' && POLICY_RACE.has(error.details.refusal?.code ?? '');

@@ -19,6 +19,7 @@ describe('planOf', () => {
     ['puts an address again that is on another node now', { wanted: [endpoint(1)], known: knownOf(endpoint(1, { nodeId: 'eu-2' })) }, [['1'], []]],
     ['removes an address that is now on a node that is not committed', { wanted: [endpoint(1)], known: knownOf(endpoint(1, { nodeId: 'eu-2' })), isCommitted: (node) => node === 'eu-2' }, [[], ['1']]],
     ['keeps one that is wanted on such a node as well', { wanted: [endpoint(1, { nodeId: 'eu-2' }), endpoint(1)], known: knownOf(endpoint(1, { nodeId: 'eu-2' })), isCommitted: (node) => node === 'eu-2' }, [[], []]],
+    ['puts one that is wanted on such a node as well', { wanted: [endpoint(1, { nodeId: 'eu-2' }), endpoint(1)], isCommitted: (node) => node === 'eu-2' }, [['1'], []]],
     ['removes one that pauses on another node', { pausing: [endpoint(1)], known: knownOf(endpoint(1, { nodeId: 'eu-2' })) }, [[], ['1']]],
     ['keeps what its own node has signed before and cannot now', { wanted: [endpoint(1)], known: knownOf(endpoint(1)), sign: () => undefined }, [[], []]],
     ['waits for the node to be committed', { wanted: [endpoint(1)], isCommitted: () => false }, [[], []]],

@@ -65,8 +65,8 @@ export interface EndpointPlan {
 const idOnNode = (endpoint: WantedEndpoint): string => `${idOf(endpoint)} ${endpoint.nodeId}`;
 
 export function planOf({ wanted, pausing, complete, known, isCommitted, sign }: EndpointFacts): EndpointPlan {
-  const byId = new Map(wanted.map((endpoint) => [idOf(endpoint), endpoint]));
-  const signed = [...byId.values()].filter(({ nodeId }) => isCommitted(nodeId)).flatMap((endpoint) => sign(endpoint) ?? []);
+  const byId = new Map(wanted.filter(({ nodeId }) => isCommitted(nodeId)).map((endpoint) => [idOf(endpoint), endpoint]));
+  const signed = [...byId.values()].flatMap((endpoint) => sign(endpoint) ?? []);
   const replaced = new Set(signed.map(idOf));
   const [serving, kept] = [new Set(wanted.map(idOnNode)), new Set(pausing.map(idOnNode))];
   const unwanted = complete ? [...known.values()].filter((endpoint) => !replaced.has(idOf(endpoint)) && !serving.has(idOnNode(endpoint))) : [];

@@ -1,4 +1,5 @@
 // Tells of pods that run past the API server: an event of their node, a count, and a receipt that says which and where.
+import { ChainError } from '../../chain/client/chainError.js';
 import type { ChainWriter } from '../ledger/chainWriter.js';
 import type { StatsSummary } from '../metering/podUsage.js';
 import { describeError } from '../../kube/describeError.js';
@@ -47,23 +48,34 @@ export class HiddenPodWatch {
   /** Never rejects: what could not be recorded is told at the next look. */
   async #tell(node: string, pod: HiddenPod): Promise<void> {
     this.#pods.told(node, pod);
-    const { chain, events, logger, metrics } = this.sources;
+    const { chain, logger } = this.sources;
     const reason = hiddenPodText(node, pod);
-    const object = this.sources.node(node);
+    const key = `${node} ${pod.uid}`;
+    const isNew = !this.#found.has(key);
     try {
       if (await this.#isKnown(pod)) return this.#pods.untold(node, pod);
-      this.#found.set(`${node} ${pod.uid}`, { node, uid: pod.uid });
+      this.#found.set(key, { node, uid: pod.uid });
       this.#count();
       // About the pod, and begun as the compliance report of its namespace looks for it.
       const { transactionId } = await chain.send('reconcile.report', { object: { kind: 'Pod', ...pod }, generation: 0, outcome: 'failed', reason: `Guard/NotCertified: ${reason}`, actions: [`found on node ${node}`] });
-      metrics.hiddenPods.inc();
-      logger.error(reason, { code: 'HiddenPod', node, receiptId: transactionId });
-      if (object) await events.record(object, { type: 'Warning', reason: 'HiddenPod', note: `${reason} (receipt ${transactionId})`, action: 'Look' });
+      this.sources.metrics.hiddenPods.inc();
+      await this.#show(node, reason, transactionId);
     } catch (error) {
-      this.#pods.untold(node, pod);
       const { code, message } = describeError(error);
-      logger.warn(`a pod that runs past the API server could not be recorded: ${message}`, { code, node, reason });
+      // Validators have taken it, and it comes into a block when the chain goes on.
+      const isTaken = error instanceof ChainError && error.code === 'Timeout';
+      if (isTaken) this.sources.metrics.hiddenPods.inc();
+      else this.#pods.untold(node, pod);
+      logger.warn(`a pod that runs past the API server has no receipt yet: ${message}`, { code, node, reason });
+      if (isTaken || (isNew && this.#found.has(key))) await this.#show(node, reason);
     }
+  }
+
+  async #show(node: string, reason: string, receiptId?: string): Promise<void> {
+    const { events, logger } = this.sources;
+    const object = this.sources.node(node);
+    logger.error(reason, { code: 'HiddenPod', node, receiptId });
+    if (object) await events.record(object, { type: 'Warning', reason: 'HiddenPod', note: receiptId === undefined ? reason : `${reason} (receipt ${receiptId})`, action: 'Look' });
   }
 
   /** The copy of the cluster may be behind, as when its watch has died unseen: who is accused is looked for at the API server itself. */

@@ -1,9 +1,10 @@
 // Labels that were changed while no operator looked are known from what pods of the namespace were admitted under.
 import { expect, it, vi } from 'vitest';
 import { LABELS } from '../../api/labels.js';
+import { ChainError } from '../../chain/client/chainError.js';
 import { KubeError } from '../../kube/kubeError.js';
 import { aCluster, aPolicySet } from '../../policy/testing/builders.js';
-import { journalTelling } from '../testing/journalTelling.js';
+import { journalTelling, type Tell } from '../testing/journalTelling.js';
 import { NamespaceReconciler, type NamespaceSources } from './namespaceReconciler.js';
 
 const enforced = { 'enc.metanode.io/enforced': 'true' };
@@ -18,7 +19,8 @@ function start(labels: Record<string, string>, now?: Record<string, string>) {
   const patch = vi.fn((_path: string, _type: string, _body: { metadata: { labels: object } }) => Promise.resolve());
   const live = { metadata: { name: 'payments', uid: 'u', labels } };
   const get = vi.fn(async () => ({ items: [{ metadata: { ...live.metadata, labels: now ?? live.metadata.labels } }] }));
-  const sources = { client: { policySet: () => aPolicySet({ clusters }) }, journal: journalTelling(), api: { patch, get }, events: { record: async () => undefined }, namespaces: { get: () => live } };
+  const [report, record] = [vi.fn<Tell>(() => Promise.resolve({ transactionId: 'r' })), vi.fn(async (_object: object, _event: object) => undefined)];
+  const sources = { client: { policySet: () => aPolicySet({ clusters }) }, journal: journalTelling(report), api: { patch, get }, events: { record }, namespaces: { get: () => live } };
   const reconciler = new NamespaceReconciler(sources as unknown as NamespaceSources);
   reconciler.see(live);
   const becomes = (next: Record<string, string>, uid = 'u') => {
@@ -29,7 +31,7 @@ function start(labels: Record<string, string>, now?: Record<string, string>) {
     await reconciler.reconcile('payments');
     return patch.mock.calls.map(([, , { metadata }]) => metadata.labels);
   };
-  return { reconciler, patch, get, becomes, putBack };
+  return { reconciler, patch, get, report, record, becomes, putBack };
 }
 
 it('puts back what its pods were admitted under, and leaves the rest', async () => {
@@ -38,6 +40,16 @@ it('puts back what its pods were admitted under, and leaves the rest', async () 
   reconciler.remember('payments', enforced);
   expect(await reconciler.reconcile('payments')).toEqual({ receiptId: 'r' });
   expect(patch).toHaveBeenCalledWith('/api/v1/namespaces/payments', 'application/merge-patch+json', { metadata: { uid: 'u', labels: enforced } });
+});
+
+it('keeps no other namespace waiting while the chain stands still, and is told without a receipt', async () => {
+  const { reconciler, report, record } = start({});
+  let fail: (error: Error) => void = () => undefined;
+  report.mockReturnValue(new Promise((_, reject) => (fail = reject)));
+  reconciler.remember('payments', enforced);
+  expect(await reconciler.reconcile('payments')).toEqual({});
+  fail(new ChainError('Timeout', 'no block'));
+  await vi.waitFor(() => expect(record.mock.calls).toMatchObject([[{}, { reason: 'LabelsPutBack', note: expect.stringMatching(/put back$/) as string }]]));
 });
 
 it('accuses nobody where the watch has not told yet that the namespace has come under enforcement', async () => {

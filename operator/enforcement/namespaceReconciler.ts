@@ -4,6 +4,7 @@ import { changedLabels, lawsEscaped } from '../../policy/namespaceLaws.js';
 import type { ChainClient } from '../../chain/client/types.js';
 import type { PolicySet } from '../../policy/types.js';
 import type { Doable, Journal } from '../journal/journal.js';
+import { ReceiptWait } from '../journal/receiptWait.js';
 import type { PassResult, Reconciler } from '../runtime/controller.js';
 import type { EventRecorder } from '../runtime/eventRecorder.js';
 import type { Informer } from '../../kube/informer.js';
@@ -33,6 +34,7 @@ export class NamespaceReconciler implements Reconciler {
   readonly name = 'Namespace';
   /** As they were when nothing spoke against them. */
   readonly #lawful = new Map<string, { uid: string | undefined; labels: Labels }>();
+  readonly #wait = new ReceiptWait(128);
 
   constructor(private readonly sources: NamespaceSources) {}
 
@@ -88,8 +90,14 @@ export class NamespaceReconciler implements Reconciler {
     const { faults, receipt } = await this.sources.journal.carryOut([deed]);
     if (isKubeError(faults.get(deed), 'NotFound', 'Conflict')) return { quiet: 'it is another one by now' };
     if (!receipt) throw faults.get(deed);
-    const { transactionId } = await receipt;
-    await this.sources.events.record(live, { type: 'Warning', reason: 'LabelsPutBack', note: `${reason} (receipt ${transactionId})`, action: 'Enforce' });
-    return { receiptId: transactionId };
+    const tell = (note: string) => this.sources.events.record(live, { type: 'Warning', reason: 'LabelsPutBack', note, action: 'Enforce' });
+    const told = receipt.then(
+      ({ transactionId }) => tell(`${reason} (receipt ${transactionId})`).then(() => ({ receiptId: transactionId })),
+      async (error: unknown) => {
+        await tell(reason);
+        throw error;
+      },
+    );
+    return (await this.#wait.for(name, told)) ?? {};
   }
 }

@@ -55,6 +55,17 @@ it('stays while the watch knows nothing of its namespace, and goes once that is 
   expect(cuts()).toEqual([]);
 });
 
+it('comes back each time while the chain stands still', async () => {
+  const { reconciler, label, policies, report, cuts } = start();
+  report.mockReturnValue(new Promise(() => undefined));
+  label(true);
+  for (let times = 1; times <= 3; times++) {
+    policies.clear();
+    await Promise.all([reconciler.reconcile('payments'), vi.advanceTimersByTimeAsync(500)]);
+    expect([cuts().length, report.mock.calls.length]).toEqual([1, times]);
+  }
+});
+
 it('comes back with a receipt when somebody deletes it', async () => {
   const { reconciler, label, policies, cuts } = start();
   label(true);

@@ -9,6 +9,7 @@ import { enforcingCluster } from '../../policy/enforcingCluster.js';
 import type { PolicySet } from '../../policy/types.js';
 import type { Trace } from '../journal/deed.js';
 import type { Doable, Journal } from '../journal/journal.js';
+import { ReceiptWait } from '../journal/receiptWait.js';
 import type { Informer } from '../../kube/informer.js';
 import type { PassResult, Reconciler } from '../runtime/controller.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
@@ -82,6 +83,8 @@ export class NetworkReconciler implements Reconciler {
   /** By namespace, the removal of its cut, which may be under way. */
   readonly #uncutting = boundedCache<Promise<unknown>>(REMEMBERED);
   readonly #openCuts = new OpenCuts();
+  /** What is deleted comes back, and what expires is closed, also while the chain stands still. */
+  readonly #wait = new ReceiptWait(512);
   #book: QuestionBook | undefined;
 
   constructor(private readonly sources: NetworkSources) {
@@ -111,9 +114,9 @@ export class NetworkReconciler implements Reconciler {
     if (!faults.has(CUT_POLICY)) this.#openCuts.settled(namespace, this.sources.now());
     for (const { code } of outcome.done) this.sources.metrics.networkPolicies.inc({ code });
     this.sources.gate.wrote(namespace, set, writtenOf(wanted.asked, faults));
-    const again = wanted.nextEnd === undefined ? {} : { againMs: Math.min(LONGEST_WAIT_MS, Math.max(0, wanted.nextEnd - this.sources.now())) };
-    const receipt = outcome.receipt ? { receiptId: (await outcome.receipt).transactionId } : { quiet: 'its NetworkPolicies are as the traffic light wants them' };
+    const receipt = outcome.receipt ? await this.#wait.for(namespace, outcome.receipt.then(({ transactionId }) => ({ receiptId: transactionId }))) : { quiet: 'its NetworkPolicies are as the traffic light wants them' };
     for (const fault of faults.values()) throw fault;
+    const again = wanted.nextEnd === undefined ? {} : { againMs: Math.min(LONGEST_WAIT_MS, Math.max(0, wanted.nextEnd - this.sources.now())) };
     return { ...receipt, ...again };
   }
 

@@ -1,70 +1,16 @@
 // What the operator has done has one receipt, and what it has not done has none: wherever it dies, and whoever does not answer.
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { ChainError, type ChainErrorCode } from '../../chain/client/chainError.js';
-import { journalSignatures } from '../../chain/client/journalSignatures.js';
-import type { ChainClient } from '../../chain/client/types.js';
 import { generateEd25519 } from '../../crypto/ed25519.js';
 import { KubeError } from '../../kube/kubeError.js';
-import { silentLogger } from '../testing/silentLogger.js';
+import { journalWorld, never } from '../testing/journalWorld.js';
 import type { Report } from './deed.js';
-import { Journal, type Doable, type JournalSources } from './journal.js';
-import { JournalStore } from './journalStore.js';
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
+const world = () => journalWorld(generateEd25519);
 const minutes = (count: number) => vi.advanceTimersByTimeAsync(count * 60_000);
-const never = () => new Promise<never>(() => undefined);
-
-/** A cluster and a chain, which outlast the leaders. */
-function world() {
-  const state = { data: {} as Record<string, string>, cut: new Set<string>(), receipts: [] as (Report & { operationId: string })[], writes: 0 };
-  const roles = new Map<string, string[]>();
-  const ledger = { chainId: 'test', getState: (key: string) => Promise.resolve({ value: roles.has(key) ? { roles: roles.get(key) } : undefined }) } as Pick<ChainClient, 'chainId' | 'getState'>;
-  const outside = {
-    write: (data: Record<string, string | null>): Promise<never> | void => {
-      state.writes += 1;
-      state.data = Object.fromEntries(Object.entries({ ...state.data, ...data }).filter((entry): entry is [string, string] => entry[1] !== null));
-    },
-    cut: (name: string): void => void state.cut.add(name),
-    look: (name: string) => ({ items: [{ metadata: { name, uid: name, labels: state.cut.has(name) ? { cut: 'true' } : {} } }] }),
-    send: (report: Report, operationId: string) => ({ transactionId: `r${state.receipts.push({ ...report, operationId })}` }),
-  };
-
-  /** Each has its own key. It is dead once it has sent so many requests; the last one has its effect, but no answer. */
-  function leader({ requests = Infinity, role = 'operator' } = {}) {
-    const key = generateEd25519();
-    roles.set(`account/${key.publicKey}`, [role]);
-    let left = requests;
-    const ask = async <T>(request: () => T): Promise<T> => {
-      if (left-- <= 0) return never();
-      const answer = request();
-      return left <= 0 ? never() : answer;
-    };
-    const api = {
-      get: (_path: string, query?: { fieldSelector: string }) => ask(() => (query ? outside.look(query.fieldSelector.split('=')[1]!) : { data: state.data })),
-      patch: (_path: string, _type: string, { data }: { data: Record<string, string | null> }) => ask(() => outside.write(data)),
-    } as ConstructorParameters<typeof JournalStore>[0];
-    const bundles = (name: string) => state.receipts.filter(({ object }) => object.name === name).map((predicate) => ({ envelope: { payload: Buffer.from(JSON.stringify({ predicate })).toString('base64') } }));
-    const logger = silentLogger();
-    const journal = new Journal({
-      api,
-      logger,
-      store: new JournalStore(api, logger, { namespace: 'enc-system', signatures: journalSignatures(ledger, key) }),
-      client: { receiptsFor: ({ name }: { name: string }) => ask(() => bundles(name)) },
-      chain: { send: (_type: string, report: Report, { operationId }: { operationId: string }) => ask(() => outside.send(report, operationId)) },
-    } as unknown as JournalSources);
-    const cutting = (name: string): Doable => ({
-      object: { kind: 'Pod', namespace: 'payments', name, uid: name },
-      reason: 'a policy',
-      action: `cut ${name}`,
-      trace: { kind: 'Pod', namespace: 'payments', name, uid: name, has: { metadata: { labels: { cut: 'true' } } } },
-      do: () => ask(() => outside.cut(name)).then(() => true),
-    });
-    return { journal, cutting, codes: () => logger.lines.filter(({ level }) => level === 'warn').map(({ code }) => code) };
-  }
-  return { state, outside, leader, told: () => state.receipts.flatMap(({ actions }) => actions) };
-}
 
 describe('a leader that dies', () => {
   const counts = [0, 1, 2, 3, 4, 5, 6];
@@ -132,6 +78,9 @@ it.each<[ChainErrorCode, string, number]>([
   ['Expired', '', 3],
   ['Refused', 'MempoolFull', 3],
   ['Refused', 'Busy', 3],
+  ['Refused', 'Expired', 3],
+  ['Refused', 'InsufficientFunds', 3],
+  ['Refused', 'NotPermitted', 3],
   ['Timeout', '', 1],
   ['Refused', 'BadPayload', 1],
 ])('after %s %s twice, a report is sent %i times', async (code, refusal, times) => {
@@ -178,6 +127,35 @@ describe('a deed that fails', () => {
     expect([told(), state.data]).toEqual([wasDone ? ['cut a'] : [], {}]);
   });
 
+  it('without an answer is told if it lands a second later, though a round for another came between', async () => {
+    const { state, leader, told } = world();
+    const { journal, cutting } = leader();
+    await journal.carryOut([{ ...cutting('other'), do: silence }]);
+    await vi.advanceTimersByTimeAsync(9_500);
+    await journal.carryOut([{ ...cutting('a'), do: silence }]);
+    await vi.advanceTimersByTimeAsync(1_000);
+    state.cut.add('a');
+    await minutes(1);
+    expect([told(), state.data]).toEqual([['cut a'], {}]);
+  });
+
+  it('without an answer is told though the next deed comes while it is looked for, and validators are away', async () => {
+    const { state, outside, leader, told } = world();
+    const { journal, cutting } = leader();
+    const look = outside.look;
+    vi.spyOn(outside, 'look').mockImplementationOnce(() => { throw new KubeError('Unreachable', 0, 'no answer'); }).mockImplementationOnce((name) => new Promise((resolve) => setTimeout(resolve, 1_000, { items: [] })).then(() => look(name)) as never);
+    const send = vi.spyOn(outside, 'send').mockImplementation(() => { throw new ChainError('Unreachable', 'no validator'); });
+    state.cut.add('a');
+    await journal.carryOut([{ ...cutting('a'), do: silence }]);
+    await vi.advanceTimersByTimeAsync(10_500);
+    const [seen] = look('a').items;
+    await journal.carryOut([{ ...cutting('a'), seen: seen as never, action: 'uncut a', trace: { ...cutting('a').trace, has: { metadata: { labels: { cut: null } } } }, do: () => Promise.resolve(state.cut.delete('a')) }]);
+    await minutes(1);
+    send.mockRestore();
+    await minutes(1);
+    expect([told().sort(), state.data]).toEqual([['cut a', 'uncut a'], {}]);
+  });
+
   it('without an answer, and is tried until it succeeds, is told once', async () => {
     const { state, leader, told } = world();
     const { journal, cutting } = leader();
@@ -208,6 +186,15 @@ it('tells every deed of a pass that has more than one receipt holds', async () =
 });
 
 describe('the ConfigMap', () => {
+  it('is written again after a failure, though nothing else happens', async () => {
+    const { state, outside, leader } = world();
+    const { journal, cutting } = leader();
+    await (await journal.carryOut([cutting('a')])).receipt;
+    vi.spyOn(outside, 'write').mockRejectedValueOnce(new KubeError('Unreachable', 0, 'no answer'));
+    await minutes(1);
+    expect(state.data).toEqual({});
+  });
+
   it('is written once for deeds that begin together, and once when they are over', async () => {
     const { state, leader, told } = world();
     const { journal, cutting } = leader();
@@ -231,7 +218,7 @@ describe('the ConfigMap', () => {
     const { journal, cutting } = leader();
     await (await journal.carryOut([cutting('a')])).receipt;
     vi.spyOn(outside, 'write').mockImplementationOnce(() => Promise.reject(new KubeError('Unreachable', 0, 'no answer')));
-    await minutes(1);
+    await vi.advanceTimersByTimeAsync(2_000);
     expect(Object.keys(state.data)).toHaveLength(1);
     await journal.stop();
     expect(state.data).toEqual({});

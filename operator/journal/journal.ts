@@ -53,6 +53,7 @@ export interface Page {
 type Entry = { deeds: Deed[] } | { report: Report };
 
 const AGAIN_MS = 10_000;
+const LANDS_WITHIN_MS = 9_000;
 const AT_ONCE = 16;
 /** Neither enforcement nor a new leader waits longer for the journal: whoever makes it slow keeps nothing from being done. */
 const WAIT_MS = 2_000;
@@ -73,6 +74,8 @@ export class Journal {
   readonly #unstored = new Set<string>();
   /** Those of one deed whose trace was there at once. */
   readonly #seenDone = new Map<string, Deed>();
+  /** Those whose answer was lost: a round may come at any moment, while the API server is still at them. */
+  readonly #landsUntil = new Map<string, number>();
   /** By trace, the entry that answers for it: a deed that is tried again leaves the same as the try before. */
   readonly #latest = boundedCache<string>(10_000, { ttl: REMEMBERED_MS });
   readonly #rounds = new Gate(1);
@@ -139,7 +142,7 @@ export class Journal {
     const looking = this.#rounds.through(async () => {
       if (this.#stopped) return;
       await this.#adopt().catch((error: unknown) => this.#failed(error));
-      await this.#each((id, entry) => ('deeds' in entry ? this.#look(id, entry.deeds) : undefined));
+      await this.#each((id, entry) => ('deeds' in entry ? this.#look(id, entry) : undefined));
     });
     void this.#rounds.through(() => this.#each((id, entry) => ('report' in entry ? this.#tellOnce(id, entry.report) : undefined)));
     await settlesWithin(looking, WAIT_MS);
@@ -203,6 +206,7 @@ export class Journal {
   /** The API server may have done it, or may yet. It is looked at once as well: the next pass may undo it. */
   #doubt(deed: Deed, id: string = randomUUID()): void {
     this.#latest.set(sameness(deed), id);
+    this.#landsUntil.set(id, performance.now() + LANDS_WITHIN_MS);
     this.#owe(id, { deeds: asKept([deed]) });
     this.#later();
     this.#isLeft(deed).then((isDone) => isDone && this.#owed.has(id) && this.#seenDone.set(id, deed), () => undefined);
@@ -228,13 +232,17 @@ export class Journal {
     for (const [id, entry] of entries ?? []) this.#owed.set(id, entry as Entry);
   }
 
-  async #look(id: string, deeds: readonly Deed[]): Promise<void> {
+  async #look(id: string, entry: { deeds: Deed[] }): Promise<void> {
     const done: Deed[] = [];
+    const mayLand = performance.now() < (this.#landsUntil.get(id) ?? 0);
     const isOurs = (deed: Deed) => (this.#latest.get(sameness(deed)) ?? id) === id;
-    for (const deed of deeds) if (isOurs(deed) && (this.#seenDone.has(id) || (await this.#isLeft(deed))) && isOurs(deed)) done.push(deed);
+    for (const deed of entry.deeds) if (isOurs(deed) && (this.#seenDone.has(id) || (await this.#isLeft(deed))) && isOurs(deed)) done.push(deed);
+    // The next deed has had it told meanwhile.
+    if (this.#owed.get(id) !== entry) return;
     this.#seenDone.delete(id);
-    if (done.length === 0) this.#strike(id);
-    else this.#owe(id, { report: reportOf(done, true) });
+    if (done.length > 0) this.#owe(id, { report: reportOf(done, true) });
+    else if (mayLand) this.#later();
+    else this.#strike(id);
   }
 
   /** The copy of the cluster may be behind. */
@@ -270,6 +278,7 @@ export class Journal {
     this.#owed.delete(id);
     this.#unstored.delete(id);
     this.#seenDone.delete(id);
+    this.#landsUntil.delete(id);
     this.sources.store?.remove(id);
   }
 

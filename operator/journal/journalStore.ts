@@ -19,6 +19,7 @@ export interface JournalPlace {
 const MOST_BYTES = 512 * 1024;
 /** What is over goes with the next entry that comes, or after so long. */
 const REMOVED_WITHIN_MS = 1_000;
+const AGAIN_MS = 5_000;
 const WARNED_EVERY_MS = 60_000;
 const OPENED_AT_ONCE = 16;
 
@@ -30,7 +31,7 @@ export class JournalStore {
   #bytes = 0;
   /** A read sees all writes before it. */
   readonly #turn = new Gate(1);
-  #removing: NodeJS.Timeout | undefined;
+  #flushing: NodeJS.Timeout | undefined;
   #next: Promise<boolean> | undefined;
   #warned = -Infinity;
 
@@ -57,7 +58,7 @@ export class JournalStore {
   remove(key: string): void {
     this.#count(key, 0);
     this.#changes.set(key, null);
-    this.#removing ??= setTimeout(() => void this.flush(), REMOVED_WITHIN_MS).unref();
+    this.#flushWithin(REMOVED_WITHIN_MS);
   }
 
   /** What operators wrote, by key, but for what `isKnown` when it is read; anything else is taken away. Rejects with KubeError or ChainError. */
@@ -81,14 +82,14 @@ export class JournalStore {
     return entries;
   }
 
-  /** Resolves with whether all was written. What the API server may take later goes with the next write. */
+  /** Resolves with whether all was written. What the API server may take later goes with the next write, or after a while. */
   flush(): Promise<boolean> {
     return (this.#next ??= this.#turn.through(async () => {
       // Those that come at the same moment come along.
       await Promise.resolve();
       this.#next = undefined;
-      clearTimeout(this.#removing);
-      this.#removing = undefined;
+      clearTimeout(this.#flushing);
+      this.#flushing = undefined;
       const changes = this.#changes;
       this.#changes = new Map();
       try {
@@ -96,9 +97,14 @@ export class JournalStore {
         return true;
       } catch (error) {
         if (!isDeclinedForGood(error)) this.#changes = new Map([...changes, ...this.#changes]);
+        if (this.#changes.size > 0) this.#flushWithin(AGAIN_MS);
         return this.#notWritten('JournalNotWritten', describeError(error).message);
       }
     }));
+  }
+
+  #flushWithin(ms: number): void {
+    this.#flushing ??= setTimeout(() => void this.flush(), ms).unref();
   }
 
   #count(key: string, size: number): void {

@@ -7,6 +7,7 @@ import { ChainWriter } from '../ledger/chainWriter.js';
 import type { Resolved } from '../resolver/serviceTable.js';
 import type { EventInput } from '../runtime/eventRecorder.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
+import { KubeError } from '../../kube/kubeError.js';
 import type { KubeObject, Pod, Service } from '../../kube/kubeObject.js';
 import { createMetrics } from '../runtime/metrics.js';
 import { journalTelling } from '../testing/journalTelling.js';
@@ -72,8 +73,10 @@ describe('a Service whose calls the chain shares', () => {
     held[1]!.fail(new ChainError('Timeout', 'no block'));
     await vi.waitFor(() => expect(events.map(({ reason }) => reason).sort()).toEqual(['CallsShared', 'Timeout']));
   });
-  it('waits for its receipt after 256 writes without one, and no more when one has come', async () => {
-    const { now, client, pass } = world();
+  it.each([false, true])('waits for its receipt after 64 writes without one, and no more when one has come; also where a second slice is refused (%s)', async (isRefused) => {
+    const { now, client, journal, pass } = world();
+    const carryOut = journal.carryOut.bind(journal);
+    if (isRefused) vi.spyOn(journal, 'carryOut').mockImplementation((deeds, how) => carryOut([...deeds, { ...deeds[0]!, do: () => Promise.reject(new KubeError('Forbidden', 403, 'quota')) }], how));
     const submit = client.submit.bind(client);
     const held: (() => void)[] = [];
     vi.spyOn(client, 'submit').mockImplementation((...args) => new Promise<void>((go) => held.push(go)).then(() => submit(...args)));
@@ -82,14 +85,14 @@ describe('a Service whose calls the chain shares', () => {
     const goesOn = async (write: number) => {
       now.pods = write % 2 === 0 ? [pod(1), pod(2)] : [pod(2)];
       const ended = vi.fn();
-      void pass().then(ended);
+      void pass().then(ended, isRefused ? ended : undefined);
       await vi.advanceTimersByTimeAsync(1_000);
       return ended.mock.calls.length > 0;
     };
-    for (let write = 0; write <= 256; write++) expect(await goesOn(write)).toBe(write < 256);
+    for (let write = 0; write <= 64; write++) expect(await goesOn(write)).toBe(write < 64);
     held[0]!();
     await vi.advanceTimersByTimeAsync(1_000);
-    expect(await goesOn(257)).toBe(true);
+    expect(await goesOn(65)).toBe(true);
   });
   it('has each write of a slice leave a trace of its own, or a receipt would be lost, or given for another write', async () => {
     const { now, journal, slices, pass } = world();

@@ -1,10 +1,10 @@
 // Leads the calls of each Service that asks for it where the chain decided, by EndpointSlices: gather → decide → apply. Keys are namespace/name.
 import { boundedCache } from '../../api/boundedCache.js';
 import { COMMITTED_LABELS, SLICE_MARK } from '../../api/labels.js';
-import { settlesWithin } from '../../api/settlesWithin.js';
 import { hashOfJson } from '../../chain/client/hashOfJson.js';
 import type { ChainClient, FinalisedResult } from '../../chain/client/types.js';
 import type { Doable, Journal } from '../journal/journal.js';
+import { ReceiptWait } from '../journal/receiptWait.js';
 import type { NodeAccounts } from '../ledger/nodeAccounts.js';
 import { nodesOf, type Resolved } from '../resolver/serviceTable.js';
 import type { PassResult, Reconciler } from '../runtime/controller.js';
@@ -37,10 +37,6 @@ export interface ServiceSources {
 /** Kubernetes keeps events for an hour: what is still wrong then is told again. */
 const TOLD_MS = 10 * 60_000;
 const TELL_AGAIN_MS = 30 * 60_000;
-/** The journal sees to one that takes longer: a pod that goes loses its calls also while the chain stands still. */
-const RECEIPT_MS = 500;
-/** Then passes wait for theirs: in a long halt, pods that waver would fill the journal and the operator's room in the mempool. */
-const MOST_AHEAD = 256;
 
 function reasonOf({ targets }: MeshDecision, decided: Resolved | undefined): string {
   const served = [...new Set(targets.map(({ pod, address }) => pod?.name ?? address))];
@@ -52,8 +48,8 @@ export class ServiceReconciler implements Reconciler {
   /** What was last told of a Service, by its uid: the same is not told at every pass. */
   readonly #told = boundedCache<string>(10_000, { ttl: TOLD_MS });
   readonly #others: OthersSlices;
-  /** Passes that have written since a receipt came. */
-  #ahead = 0;
+  /** A pod that goes loses its calls also while the chain stands still. */
+  readonly #wait = new ReceiptWait(256);
 
   constructor(private readonly sources: ServiceSources) {
     this.#others = new OthersSlices(sources.api);
@@ -72,24 +68,22 @@ export class ServiceReconciler implements Reconciler {
     const reason = changes.length > 0 ? reasonOf(decision, decided) : '';
     // No slice is emptied before those in its place are there.
     const { faults, receipt } = await journal.carryOut(changes.map((slice) => this.#deedOf(service, slice, present, reason)), 'until one fails');
+    // Before a fault ends the pass: the next ones may each write as well.
+    const result = receipt ? await this.#shared(key, service, faults.size === 0 ? reason : undefined, receipt) : { quiet: 'its calls go where the chain decided' };
     for (const fault of faults.values()) throw fault;
-    const result = receipt ? await this.#shared(key, service, reason, receipt) : { quiet: 'its calls go where the chain decided' };
     const wrong = [...decision.faults, ...(await this.#others.faultsOf(service))];
     await this.#tell(service, wrong);
     const againMs = decision.againMs ?? (wrong.length > 0 ? TELL_AGAIN_MS : undefined);
     return againMs === undefined ? result : { ...result, againMs };
   }
 
-  /** The event comes with the receipt, which may be after the pass. */
-  async #shared(key: string, service: Service, reason: string, receipt: Promise<FinalisedResult>): Promise<PassResult> {
+  /** The event comes with the receipt, which may be after the pass; none without a `reason`. */
+  async #shared(key: string, service: Service, reason: string | undefined, receipt: Promise<FinalisedResult>): Promise<PassResult> {
     const told = receipt.then(async ({ transactionId: receiptId }) => {
-      this.#ahead = 0;
-      await this.sources.events.record(service, { type: 'Normal', reason: 'CallsShared', note: `${reason} (receipt ${receiptId})`, action: 'ShareCalls' });
+      if (reason !== undefined) await this.sources.events.record(service, { type: 'Normal', reason: 'CallsShared', note: `${reason} (receipt ${receiptId})`, action: 'ShareCalls' });
       return { receiptId };
     });
-    if ((this.#ahead += 1) > MOST_AHEAD || (await settlesWithin(told, RECEIPT_MS))) return told;
-    told.catch((error: unknown) => this.showFailure(key, describeError(error)));
-    return {};
+    return (await this.#wait.for(key, told, (error) => this.showFailure(key, describeError(error)))) ?? {};
   }
 
   /** What pods serve, the operator sees itself. */

@@ -10,13 +10,14 @@ import { CUT_POLICY, type NetworkPolicy } from '../enforcement/networkPolicies.j
 import { NetworkReconciler, type NetworkSources } from '../enforcement/networkReconciler.js';
 import { RunningPods } from '../enforcement/runningPods.js';
 import { NoticeBook } from '../notices/noticeBook.js';
-import { journalTelling } from './journalTelling.js';
+import { journalTelling, type Tell } from './journalTelling.js';
 
 /** `remembered`: whether what pods were admitted with is known already, or only on the ledger. */
 export function start(set = aPolicySet(), admitted: Record<string, AdmissionFacts> = {}, remembered = true, policies = new Map<string, NetworkPolicy>()) {
   const notices = new NoticeBook();
   const told: string[] = [];
   const keptOpen = vi.fn();
+  const report = vi.fn<Tell>(() => Promise.resolve({ transactionId: 'r' }));
   const running = new RunningPods();
   let version = 0;
   /** What the watch has told; the same as `policies` unless a test holds it back. */
@@ -50,7 +51,7 @@ export function start(set = aPolicySet(), admitted: Record<string, AdmissionFact
   const reconciler = new NetworkReconciler({
     client: { policySet: () => inForce.set },
     gate: new NetworkGate({ pass: (namespace) => gated.passes.push(namespace), wake: (uid) => gated.woken.push(uid) }),
-    journal: journalTelling(),
+    journal: journalTelling(report),
     api,
     metrics: { networkPolicies: { inc: () => undefined } },
     running,
@@ -65,5 +66,5 @@ export function start(set = aPolicySet(), admitted: Record<string, AdmissionFact
     tell: (to: string) => told.push(to),
   } as unknown as NetworkSources);
   const label = (cut: boolean) => running.put({ metadata: { uid: 'p', name: 'p', namespace: 'payments', labels: cut ? { [RUNTIME_LABELS.cut]: 'true' } : {} }, spec: {} } as unknown as Pod);
-  return { api, unseen, reconciler, running, gated, inForce, namespaces, label, policies, others, watched, notices, told, keptOpen, cuts: () => [...policies.keys()].filter((key) => key === `payments/${CUT_POLICY}`) };
+  return { api, unseen, reconciler, running, gated, inForce, namespaces, label, policies, others, watched, notices, told, keptOpen, report, cuts: () => [...policies.keys()].filter((key) => key === `payments/${CUT_POLICY}`) };
 }

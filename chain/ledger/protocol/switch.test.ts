@@ -3,10 +3,12 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import { canonicalJson } from '../../../crypto/canonicalJson.js';
 import { governanceKeys } from '../../governanceTypes.js';
 import { stateKeys, type Payloads } from '../../types.js';
+import { Overlay } from '../state.js';
 import { ARBITRATORS, DAY, GovernedChain } from '../testing/governedChain.js';
 import { nodeCommit, podFacts, rulePut } from '../testing/samplePayloads.js';
 import { BPI, keyOf } from '../testing/testGenesis.js';
 import { policyPointer, policySetAt } from '../policySet/policySet.js';
+import { protocolAt } from './protocol.js';
 
 let chain: GovernedChain;
 beforeEach(() => {
@@ -126,6 +128,18 @@ describe('a case that was opened before', () => {
     expect(chain.account('owner-a').balance).toBeLessThan(BPI);
     close(caseId);
     expect([chain.case(caseId).state, chain.case(caseId).unpaid]).toEqual(['Closed', undefined]);
+  });
+
+  it('keeps it for as long as the case is put off, where the switch comes after a halt', () => {
+    chain.run('owner-a', 'stake.unbond', { amount: 1_000 * BPI });
+    chain.pass(13 * DAY);
+    const caseId = sue({ amount: 2_000 * BPI });
+    const { deadline } = chain.case(caseId);
+    chain.vote(chain.propose({ kind: 'SecurityPatch', version: 2, height: 1 }).transactionId, [0, 1, 2]);
+    while (protocolAt(new Overlay(chain.state), chain.nextHeight) < 2) chain.pass(1_000);
+    chain.halt(DAY);
+    const releases = chain.pass(deadline + DAY / 2 - chain.header.timestamp).filter(({ operationType }) => operationType === 'stake.release');
+    expect([chain.case(caseId).state, releases]).toEqual(['Evidence', []]);
   });
 
   it('keeps the upper limit of its award', () => {
