@@ -130,9 +130,9 @@ export function createControllers(parts: Parts) {
   const encClusters = resource(informers.encClusters, encClusterKind({ client, policies, validators, stillRuns, namespaces: allNamespaces }), WORKERS.resource);
   const agreements = resource(informers.agreements, agreementKind({ client, policies, now: parts.now }), WORKERS.resource);
   const policySources = { policies, now: parts.now, policySet: () => client.policySet() };
-  const bisoPolicies = resource(informers.bisoPolicies, policyObjectKind<BisoPolicy>('BisoPolicy', policySources), WORKERS.resource);
-  const trafficRules = resource(informers.trafficRules, policyObjectKind<TrafficRule>('TrafficRule', policySources), WORKERS.resource);
-  const policyExceptions = resource(informers.policyExceptions, policyObjectKind<PolicyException>('PolicyException', policySources), WORKERS.resource);
+  const bisoPolicies = resource(informers.bisoPolicies, policyObjectKind<BisoPolicy>('BisoPolicy', policySources, () => informers.bisoPolicies.list()), WORKERS.resource);
+  const trafficRules = resource(informers.trafficRules, policyObjectKind<TrafficRule>('TrafficRule', policySources, () => informers.trafficRules.list()), WORKERS.resource);
+  const policyExceptions = resource(informers.policyExceptions, policyObjectKind<PolicyException>('PolicyException', policySources, () => informers.policyExceptions.list()), WORKERS.resource);
   const receipts = new LatestReceipts();
   const proposals = resource(informers.proposals, instructedKind(proposalParts, { client, latest: receipts }), WORKERS.resource);
   const disputes = resource(informers.disputes, instructedKind(disputeParts, { client, latest: receipts }), WORKERS.resource);

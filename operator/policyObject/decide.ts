@@ -2,10 +2,12 @@
 import type { ConditionInput } from '../../api/conditions.js';
 import type { PolicyException, PolicyExceptionStatus } from '../../api/index.js';
 import { ledgerGeneration } from '../ledger/ledgerGeneration.js';
-import { transaction, until, type Plan } from '../reconcile/plan.js';
+import { quiet, transaction, until, type Plan } from '../reconcile/plan.js';
 import { isInSync, planRegistration, registrationConditions, type Registration } from '../reconcile/registration.js';
 import type { StatusPart } from '../reconcile/resourceReconciler.js';
 import type { SeenPolicyObject } from './gather.js';
+
+const AWAITED_EVERY_MS = 1_000;
 
 function transactions({ object, member, yields }: SeenPolicyObject): Pick<Registration, 'put' | 'remove'> {
   const { name, uid = '' } = object.metadata;
@@ -38,7 +40,8 @@ function refusedOf({ object: { kind, metadata }, hash, member, yields, policyHei
 }
 
 export function plan(seen: SeenPolicyObject): Plan {
-  const { object, leftMs = 0 } = seen;
+  const { object, member, awaits, leftMs = 0 } = seen;
+  if (awaits !== undefined && member?.uid === object.metadata.uid) return quiet(`it stays in force until the ledger has answered ${object.kind} ${awaits}`, AWAITED_EVERY_MS);
   return until(leftMs, planRegistration({ object, onLedger: onLedgerOf(seen), refused: refusedOf(seen), ...transactions(seen) }));
 }
 

@@ -3,17 +3,20 @@ import type { ResourceKind, StatusPart } from '../reconcile/resourceReconciler.j
 import { plan, status } from './decide.js';
 import { gather, type PolicyObject, type PolicyObjectSources, type SeenPolicyObject } from './gather.js';
 import { Rivals } from './rivals.js';
+import { Successors } from './successors.js';
 
 export function policyObjectKind<R extends PolicyObject>(
   kind: R['kind'],
   sources: PolicyObjectSources,
+  all: () => Iterable<R>,
 ): ResourceKind<R, SeenPolicyObject<R>> {
   const rivals = new Rivals();
+  const successors = new Successors(all);
   return {
     kind,
     async gather(object, refused, minHeight) {
       const seen = await gather(sources, object, refused, minHeight);
-      return { ...seen, yields: rivals.yields(seen) };
+      return { ...seen, yields: rivals.yields(seen), awaits: successors.awaitedBy(object) };
     },
     applied: (object, outcome) => rivals.applied(object, outcome),
     plan: (seen) => plan(seen as SeenPolicyObject),

@@ -42,7 +42,7 @@ export function cureAfterRestore({ kind = '', metadata: { name, namespace } }: K
   if (offset > MAX_OFFSET) return '. No offset gets past that: delete the object and create it anew';
   // Kubernetes and Kueue have a kind Workload, too.
   const object = `${kind === 'Workload' ? `workload.${GROUP}` : kind.toLowerCase()} ${name}${namespace ? ` -n ${namespace}` : ''}`;
-  return `. If it is from a backup, or an operator's key was abused, see that its spec is the one that you want, then: kubectl annotate --overwrite ${object} ${GENERATION_OFFSET}=${offset}`;
+  return `. If it is from a backup, or an operator's key was abused, see that its spec is the one that you want, then (also in its manifest, if Flux applies that): kubectl annotate --overwrite ${object} ${GENERATION_OFFSET}=${offset}`;
 }
 
 /** Accepted: the ledger took this generation. Ready: it is in force. */

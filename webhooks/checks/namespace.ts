@@ -28,7 +28,7 @@ const leavesEnforcement = (name: string, cluster: string): Violation =>
   guard(
     'NamespaceLeavesEnforcement',
     `the labels would take namespace ${name} out of the enforcement of EncCluster ${cluster}`,
-    'keep the labels that its enforcedNamespaceSelector selects; delete the namespace to end enforcement',
+    'keep the labels that its enforcedNamespaceSelector selects, also in the namespace\'s manifest; delete the namespace to end enforcement',
   );
 
 const escapes = (name: string, laws: readonly string[]): Violation =>
