@@ -129,7 +129,7 @@ export class Operator {
     const regions = new NodeRegions(client);
     const allNodes = () => this.#informers.nodes.list().map(({ metadata }) => metadata.name);
     const sampler = (this.#sampler = new UsageSampler({ api, logger, silent: (nodes) => metrics.silentKubelets.set(nodes), runs: (node, uid) => pod(uid)?.spec.nodeName === node, nodes: () => new Set([...this.#nodesOfOurs(), ...hidden.suspects()]), allNodes, seen: (node, summary) => hidden.look(node, summary) }));
-    const hidden = new HiddenPodWatch({ api, chain, events, logger, metrics, running: this.#running, node: (name) => this.#informers.nodes.get(name) });
+    const hidden = new HiddenPodWatch({ api, journal, events, logger, metrics, running: this.#running, node: (name) => this.#informers.nodes.get(name) });
     this.#controllers = createControllers({
       api,
       client,

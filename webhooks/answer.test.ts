@@ -218,6 +218,17 @@ describe('answerValidating', () => {
     expect([answer.allowed, decision]).toEqual([allowed, 'failed']);
   });
 
+  it.each([
+    ['enc-system', { allowed: false, status: 403, message: expect.stringMatching(/HostAccess.*\(not taken by the validators: no receipt\)$/) as string }],
+    ['kube-system', { allowed: true }],
+    ['free', { allowed: false, status: 503, message: expect.stringMatching(/needs a balance/) as string }],
+  ])('with an empty balance, answers a pod that reaches into its node in %s as it would with one', async (namespace, expected) => {
+    const context = { ...testContext(), namespaceLabels: () => Promise.resolve({}) };
+    context.client.failures.push(new ChainError('Refused', 'no', { refusal: { code: 'InsufficientFunds', message: '' } }));
+    const { answer } = await answerValidating(testRequest({ namespace, object: testPod({ spec: { hostPID: true, containers: [] } }) }), context);
+    expect(answer).toMatchObject(expected);
+  });
+
   it('refuses what it was never asked to check', async () => {
     const request = testRequest({ resource: { group: 'apps', version: 'v1', resource: 'daemonsets' } });
     expect(await answerValidating(request, testContext())).toMatchObject({ code: 'NotRegistered', answer: { allowed: false } });

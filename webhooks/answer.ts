@@ -34,15 +34,17 @@ export interface Answered {
 interface Recorded {
   facts: AdmissionFacts;
   verdict: Verdict;
-  /** null: dry run. */
+  /** null: dry run, or `isUnrecorded`. */
   receiptId: string | null;
+  isUnrecorded?: true;
 }
 
 const policiesOf = ({ evaluated, violations }: Verdict): string =>
   [...new Set([...evaluated.filter(({ outcome }) => outcome !== 'no-match'), ...violations].map(({ kind, name }) => `${kind}/${name}`))].join(',');
 
-function answerOf({ facts, verdict, receiptId }: Recorded, { warnings: ownWarnings = [], hint }: { warnings?: readonly string[]; hint?: string | undefined }): Answered {
-  const reference = receiptId === null ? 'dry run: no receipt' : `receipt ${receiptId}`;
+function answerOf({ facts, verdict, receiptId, isUnrecorded }: Recorded, { warnings: ownWarnings = [], hint }: { warnings?: readonly string[]; hint?: string | undefined }): Answered {
+  const without = isUnrecorded ? 'not taken by the validators' : 'dry run';
+  const reference = receiptId === null ? `${without}: no receipt` : `receipt ${receiptId}`;
   const allowed = verdict.decision === 'allow';
   const byGuard = facts.guards.some(({ action }) => action !== 'audit');
   const warnings = [...(allowed ? verdict.warnings : []), ...ownWarnings];
@@ -57,7 +59,7 @@ function answerOf({ facts, verdict, receiptId }: Recorded, { warnings: ownWarnin
         light: verdict.light,
         'policy-height': String(verdict.policyHeight),
         policies: policiesOf(verdict),
-        'receipt-id': receiptId ?? 'none (dry run)',
+        'receipt-id': receiptId ?? `none (${without})`,
       },
     },
     decision: allowed ? 'allowed' : 'refused',
@@ -88,7 +90,7 @@ async function gather(request: AdmissionRequest, check: Check, context: CheckCon
 }
 
 /** null: the request is not the check's concern. When policies change under the question, it is asked once more, from its facts on. */
-async function decide(request: AdmissionRequest, { check }: Registration, context: CheckContext): Promise<Recorded | null> {
+async function decide(request: AdmissionRequest, { check, asked }: Registration, context: CheckContext): Promise<Recorded | null> {
   const gathered = await gather(request, check, context);
   if (gathered === null) return null;
   for (let attempt = 1; ; attempt++) {
@@ -100,8 +102,10 @@ async function decide(request: AdmissionRequest, { check }: Registration, contex
       const { receiptId } = await context.client.submit('admission.verdict', { facts, verdict });
       return { facts, verdict, receiptId };
     } catch (error) {
-      if (!isPolicyRace(error) || attempt === ATTEMPTS) throw error;
-      await otherPolicySet(context.client, verdict.policyHeight);
+      if (isPolicyRace(error) && attempt < ATTEMPTS) await otherPolicySet(context.client, verdict.policyHeight);
+      // A failure would let it through.
+      else if (verdict.decision !== 'allow' && asked !== 'evictions' && isLetThrough(request, context)) return { facts, verdict, receiptId: null, isUnrecorded: true };
+      else throw error;
     }
   }
 }
@@ -123,10 +127,11 @@ function failure(error: unknown): Answered {
         decision: 'failed',
         code: refusal.code,
       };
+    const cure = refusal?.code === 'InsufficientFunds' ? 'the account of this webhook needs a balance (docs/operations/runbooks/account-low.md)' : 'try again when they answer';
     const why =
       error.code === 'NotStarted'
         ? 'this webhook has just started and has not read the policies in force yet; try again in a moment'
-        : `the validators could not be asked: ${error.message}; try again when they answer`;
+        : `the validators could not be asked: ${error.message}; ${cure}`;
     return { answer: refusing(503, `refused, because ${why}`), decision: 'failed', code: reasonCodeOf(error), detail: error.message };
   }
   if (error instanceof NameNotKept) return { answer: refusing(503, `refused, because ${error.message}`), decision: 'failed', code: 'NameNotKept', detail: String(error.cause) };

@@ -5,8 +5,14 @@ import type { ChainClient } from './types.js';
 
 const LOOKED_BACK = 32;
 
-/** Among the latest receipts of its object. Rejects with ChainError 'Unreachable' unless f+1 validators answer. */
-export async function hasReceipt(client: Pick<ChainClient, 'receiptsFor'>, object: ReceiptSubject, operationId: string): Promise<boolean> {
-  const receipts = await client.receiptsFor(object, LOOKED_BACK);
-  return receipts.some((receipt) => predicateOf(receipt).operationId === operationId);
+/** Its sender's balance ran out between its acknowledgement and its block: the receipt says nothing of what it had to tell. */
+export const wasUnpaid = ({ code }: { code: string }): boolean => code === 'InsufficientFunds';
+
+/** Operation ids of the latest receipts of an object. Rejects with ChainError 'Unreachable' unless f+1 validators answer. */
+export async function operationsOn(client: Pick<ChainClient, 'receiptsFor'>, object: ReceiptSubject): Promise<Set<string>> {
+  const predicates = (await client.receiptsFor(object, LOOKED_BACK)).map(predicateOf);
+  return new Set(predicates.filter((predicate) => !wasUnpaid(predicate)).map(({ operationId }) => operationId));
 }
+
+/** Rejects as `operationsOn` does. */
+export const hasReceipt = async (client: Pick<ChainClient, 'receiptsFor'>, object: ReceiptSubject, operationId: string): Promise<boolean> => (await operationsOn(client, object)).has(operationId);

@@ -1,4 +1,4 @@
-// A pod that runs past the API server leaves one receipt and an event, and is tried again while it could not be recorded.
+// A pod that runs past the API server leaves one receipt and an event, and is told also while there is no receipt.
 import { expect, it, vi } from 'vitest';
 import { ChainError } from '../../chain/client/chainError.js';
 import type { Payloads } from '../../chain/types.js';
@@ -18,7 +18,7 @@ function start() {
   const now = { failure: undefined as Error | undefined, running: 0, there: undefined as object | undefined };
   const watch = new HiddenPodWatch({
     api: { get: async () => (now.there ?? Promise.reject(new KubeError('NotFound', 404, 'none'))) as never },
-    chain: { send: (async (type: string, payload: unknown) => (sent.push([type, payload]), now.failure ? Promise.reject(now.failure) : { transactionId: 'r1' })) as never },
+    journal: { tell: (async (payload: unknown) => (sent.push(['reconcile.report', payload]), now.failure ? Promise.reject(now.failure) : { transactionId: 'r1' })) as never },
     events: { record: async (object, { reason, note }) => void events.push(`${object.metadata.name} ${reason} ${note}`) },
     logger: silentLogger(),
     metrics: { hiddenPods: { inc: () => void events.push('counted') } as never, hiddenPodsRunning: { set: (count: number) => (now.running = count) } as never },
@@ -29,16 +29,16 @@ function start() {
   return { sent, events, now, watch, look };
 }
 
-it('is told without a receipt while the chain stands still, and sent once', async () => {
+it.each(['Timeout', 'Unreachable'] as const)('is told without a receipt after %s, and left to the journal', async (code) => {
   const { sent, events, now, look } = start();
-  now.failure = new ChainError('Timeout', 'no block');
+  now.failure = new ChainError(code, 'no block');
   for (let times = 0; times < 5; times++) await new Promise((resolve) => setImmediate(resolve, look()));
   expect([sent.length, events]).toEqual([1, ['counted', UNCONFIRMED]]);
 });
 
 it('is told with its receipt once, when the chain has taken it', async () => {
   const { sent, events, now, watch, look } = start();
-  [now.failure, now.there] = [new Error('no quorum'), { metadata: { uid: 'u', name: 'miner', namespace: 'payments' } }];
+  now.there = { metadata: { uid: 'u', name: 'miner', namespace: 'payments' } };
   look();
   expect(sent).toHaveLength(0);
   expect(watch.suspects()).toEqual(['n']);
@@ -51,12 +51,8 @@ it('is told with its receipt once, when the chain has taken it', async () => {
   look();
   expect(watch.suspects()).toEqual([]);
   await vi.waitFor(() => expect(sent).toHaveLength(1));
-  await vi.waitFor(() => expect(events).toEqual([UNCONFIRMED]));
   expect(now.running).toBe(1);
-  now.failure = undefined;
-  await vi.waitFor(() => expect(watch.suspects()).toEqual(['n']));
-  look();
-  await vi.waitFor(() => expect(events).toEqual([UNCONFIRMED, 'counted', expect.stringMatching(/^n HiddenPod node n runs pod payments\/miner .*\(receipt r1\)$/)]));
+  await vi.waitFor(() => expect(events).toEqual(['counted', expect.stringMatching(/^n HiddenPod node n runs pod payments\/miner .*\(receipt r1\)$/)]));
   expect(sent.at(-1)).toEqual(['reconcile.report', expect.objectContaining({ object: { kind: 'Pod', namespace: 'payments', name: 'miner', uid: 'u' }, outcome: 'failed' })]);
   look();
   expect(now.running).toBe(1);
@@ -65,7 +61,7 @@ it('is told with its receipt once, when the chain has taken it', async () => {
   expect(complianceFindings([found])).toMatchObject([{ id: 'certified-admission', state: 'not-satisfied' }, { id: 'certified-placement', state: 'not-satisfied' }]);
   look();
   await new Promise((resolve) => setImmediate(resolve));
-  expect(sent).toHaveLength(2);
+  expect(sent).toHaveLength(1);
   watch.look('n', { pods: [] });
   expect(now.running).toBe(0);
 });

@@ -1,6 +1,5 @@
 // Tells of pods that run past the API server: an event of their node, a count, and a receipt that says which and where.
-import { ChainError } from '../../chain/client/chainError.js';
-import type { ChainWriter } from '../ledger/chainWriter.js';
+import type { Journal } from '../journal/journal.js';
 import type { StatsSummary } from '../metering/podUsage.js';
 import { describeError } from '../../kube/describeError.js';
 import type { EventRecorder } from '../runtime/eventRecorder.js';
@@ -13,7 +12,7 @@ import { HiddenPods, hiddenPodText, unknownIn, type HiddenPod, type KnownPods } 
 
 export interface HiddenPodSources {
   api: Pick<KubeApi, 'get'>;
-  chain: Pick<ChainWriter, 'send'>;
+  journal: Pick<Journal, 'tell'>;
   events: Pick<EventRecorder, 'record'>;
   logger: Logger;
   metrics: Pick<OperatorMetrics, 'hiddenPods' | 'hiddenPodsRunning'>;
@@ -45,37 +44,25 @@ export class HiddenPodWatch {
     this.sources.metrics.hiddenPodsRunning.set(this.#found.size);
   }
 
-  /** Never rejects: what could not be recorded is told at the next look. */
+  /** Never rejects: one that could not be looked for is at the next look, and the journal sees to the receipt. */
   async #tell(node: string, pod: HiddenPod): Promise<void> {
     this.#pods.told(node, pod);
-    const { chain, logger } = this.sources;
+    const { journal, events, logger, metrics } = this.sources;
     const reason = hiddenPodText(node, pod);
-    const key = `${node} ${pod.uid}`;
-    const isNew = !this.#found.has(key);
-    try {
-      if (await this.#isKnown(pod)) return this.#pods.untold(node, pod);
-      this.#found.set(key, { node, uid: pod.uid });
-      this.#count();
-      // About the pod, and begun as the compliance report of its namespace looks for it.
-      const { transactionId } = await chain.send('reconcile.report', { object: { kind: 'Pod', ...pod }, generation: 0, outcome: 'failed', reason: `Guard/NotCertified: ${reason}`, actions: [`found on node ${node}`] });
-      this.sources.metrics.hiddenPods.inc();
-      await this.#show(node, reason, transactionId);
-    } catch (error) {
+    const failed = (what: string) => (error: unknown) => {
       const { code, message } = describeError(error);
-      // Validators have taken it, and it comes into a block when the chain goes on.
-      const isTaken = error instanceof ChainError && error.code === 'Timeout';
-      if (isTaken) this.sources.metrics.hiddenPods.inc();
-      else this.#pods.untold(node, pod);
-      logger.warn(`a pod that runs past the API server has no receipt yet: ${message}`, { code, node, reason });
-      if (isTaken || (isNew && this.#found.has(key))) await this.#show(node, reason);
-    }
-  }
-
-  async #show(node: string, reason: string, receiptId?: string): Promise<void> {
-    const { events, logger } = this.sources;
+      logger.warn(`a pod that seems to run past the API server ${what}: ${message}`, { code, node, reason });
+      return undefined;
+    };
+    if ((await this.#isKnown(pod).catch(failed('could not be looked for'))) !== false) return this.#pods.untold(node, pod);
+    this.#found.set(`${node} ${pod.uid}`, { node, uid: pod.uid });
+    this.#count();
+    // About the pod, and begun as the compliance report of its namespace looks for it.
+    const receipt = await journal.tell({ object: { kind: 'Pod', ...pod }, generation: 0, outcome: 'failed', reason: `Guard/NotCertified: ${reason}`, actions: [`found on node ${node}`] }).catch(failed('has no receipt yet'));
+    metrics.hiddenPods.inc();
+    logger.error(reason, { code: 'HiddenPod', node, receiptId: receipt?.transactionId });
     const object = this.sources.node(node);
-    logger.error(reason, { code: 'HiddenPod', node, receiptId });
-    if (object) await events.record(object, { type: 'Warning', reason: 'HiddenPod', note: receiptId === undefined ? reason : `${reason} (receipt ${receiptId})`, action: 'Look' });
+    if (object) await events.record(object, { type: 'Warning', reason: 'HiddenPod', note: receipt ? `${reason} (receipt ${receipt.transactionId})` : reason, action: 'Look' });
   }
 
   /** The copy of the cluster may be behind, as when its watch has died unseen: who is accused is looked for at the API server itself. */

@@ -32,7 +32,13 @@ const REASON_BYTES = 1_000;
 const ACTION_BYTES = 500;
 /** Of one receipt. */
 export const MOST_ACTIONS = 16;
-const FOUND = 'found done afterwards';
+const FOUND = ' (found done afterwards)';
+const LATE = ' (reported afterwards)';
+
+const endingIn = (ending: string, reason: string): string => cutText(reason, REASON_BYTES - ending.length) + ending;
+
+/** Of a report that is sent again: receipts of later deeds may have come before it. */
+export const asLate = (report: Report): Report => ([FOUND, LATE].some((ending) => report.reason.endsWith(ending)) ? report : { ...report, reason: endingIn(LATE, report.reason) });
 
 /** The API server leaves out empty lists, and adds defaults. */
 function holds(live: unknown, wanted: unknown): boolean {
@@ -58,12 +64,11 @@ export const asKept = (deeds: readonly Deed[]): Deed[] =>
 /** One receipt for the deeds of a pass, at least one; it is about the object of the first. `isFound`: nobody saw them succeed, only their traces. */
 export function reportOf(deeds: readonly Deed[], isFound = false): Report {
   const reason = [...new Set(deeds.map((deed) => deed.reason))].join('; ');
-  const ending = isFound ? ` (${FOUND})` : '';
   return {
     object: deeds[0]!.object,
     generation: 0,
     outcome: 'applied',
-    reason: cutText(reason, REASON_BYTES - ending.length) + ending,
+    reason: endingIn(isFound ? FOUND : '', reason),
     actions: asKept(deeds).map(({ action }) => action),
   };
 }

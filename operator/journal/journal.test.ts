@@ -69,7 +69,7 @@ describe('a leader that dies', () => {
     away.mockRestore();
     await leader().journal.resume();
     await minutes(1);
-    expect(state.receipts).toMatchObject([{ reason: 'a policy', actions: ['cut a'] }]);
+    expect(state.receipts).toMatchObject([{ reason: 'a policy (reported afterwards)', actions: ['cut a'] }]);
   });
 });
 
@@ -352,7 +352,7 @@ describe('a pass that tells of its deed among other things', () => {
     const { journal, cutting } = leader();
     await expect(journal.during((page) => page.write(cutting('a')).then(() => page.tell(report)))).rejects.toBe(error);
     await minutes(1);
-    expect(send.mock.calls.map(([sent]) => sent)).toEqual(Array.from({ length: times }, () => report));
+    expect(send.mock.calls.map(([sent]) => sent)).toEqual([report, { ...report, reason: 'its own (reported afterwards)' }].slice(0, times));
     expect(state.data).toEqual({});
   });
 });

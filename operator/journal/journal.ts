@@ -4,7 +4,7 @@ import { boundedCache } from '../../api/boundedCache.js';
 import { Gate } from '../../api/gate.js';
 import { settlesWithin } from '../../api/settlesWithin.js';
 import { ChainError } from '../../chain/client/chainError.js';
-import { hasReceipt } from '../../chain/client/hasReceipt.js';
+import { operationsOn, wasUnpaid } from '../../chain/client/hasReceipt.js';
 import { isRefusedForGood } from '../../chain/client/refusals.js';
 import type { ChainClient, FinalisedResult } from '../../chain/client/types.js';
 import { describeError } from '../../kube/describeError.js';
@@ -14,7 +14,7 @@ import { objectNamed } from '../../kube/objectNamed.js';
 import { RESOURCES, type KubeObject } from '../../kube/kubeObject.js';
 import type { ChainWriter } from '../ledger/chainWriter.js';
 import type { Logger } from '../runtime/logger.js';
-import { asKept, isLeft, MOST_ACTIONS, reportOf, type Deed, type Report } from './deed.js';
+import { asKept, asLate, isLeft, MOST_ACTIONS, reportOf, type Deed, type Report } from './deed.js';
 import type { JournalStore } from './journalStore.js';
 
 export interface JournalSources {
@@ -23,7 +23,7 @@ export interface JournalSources {
   chain: Pick<ChainWriter, 'send'>;
   logger: Logger;
   /** Without one, what is owed ends with the process. */
-  store?: Pick<JournalStore, 'put' | 'remove' | 'read' | 'flush'> | undefined;
+  store?: Pick<JournalStore, 'put' | 'remove' | 'read' | 'close'> | undefined;
 }
 
 export interface Doable extends Deed {
@@ -101,6 +101,13 @@ export class Journal {
     return outcome;
   }
 
+  /** What was only seen, not done. Rejects as `Outcome.receipt` does. */
+  tell(report: Report): Promise<FinalisedResult> {
+    const id = randomUUID();
+    this.#busy.add(id);
+    return this.#tell(id, report);
+  }
+
   /** For a pass that has one deed at most, as its last write to the API server, and tells of it among other things. Settles as the pass does. */
   async during<T>(pass: (page: Page) => Promise<T>): Promise<T> {
     const id = randomUUID();
@@ -144,14 +151,14 @@ export class Journal {
       await this.#adopt().catch((error: unknown) => this.#failed(error));
       await this.#each((id, entry) => ('deeds' in entry ? this.#look(id, entry) : undefined));
     });
-    void this.#rounds.through(() => this.#each((id, entry) => ('report' in entry ? this.#tellOnce(id, entry.report) : undefined)));
+    void this.#rounds.through(() => this.#tellOwed());
     await settlesWithin(looking, WAIT_MS);
   }
 
   /** What is owed is the next leader's, but for reports that it will not find: these are sent as before. */
   async stop(): Promise<void> {
     this.#stopped = true;
-    await this.sources.store?.flush();
+    await this.sources.store?.close();
   }
 
   async #try<D extends Doable>(id: string, deed: D, { done, faults }: Outcome<D>): Promise<void> {
@@ -215,6 +222,7 @@ export class Journal {
   async #tell(id: string, report: Report): Promise<FinalisedResult> {
     try {
       const result = await this.sources.chain.send('reconcile.report', report, { operationId: id });
+      if (wasUnpaid(result)) throw new ChainError('Refused', `its block refused the report: ${result.reason}`, { refusal: { code: result.code, message: result.reason } });
       this.#strike(id);
       return result;
     } catch (error) {
@@ -250,10 +258,25 @@ export class Journal {
     return isLeft(trace, await objectNamed(this.sources.api, RESOURCES[trace.kind], trace));
   }
 
-  async #tellOnce(id: string, report: Report): Promise<void> {
-    if (await hasReceipt(this.sources.client, report.object, id)) return this.#strike(id);
-    const { transactionId } = await this.#tell(id, report);
-    this.sources.logger.info(`reported afterwards: ${report.actions.join('; ')}`, { receiptId: transactionId });
+  /** Until validators refuse the operator, as they would for all the rest. */
+  #tellOwed(): Promise<void> {
+    const { client, logger } = this.sources;
+    const told = new Map<string, Promise<Set<string>>>();
+    let isRefused = false;
+    return this.#each(async (id, entry) => {
+      if (!('report' in entry) || isRefused) return;
+      const { object, actions } = entry.report;
+      const of = JSON.stringify(object);
+      if (!told.has(of)) told.set(of, operationsOn(client, object));
+      if ((await told.get(of)!).has(id)) return this.#strike(id);
+      try {
+        const { transactionId } = await this.#tell(id, asLate(entry.report));
+        logger.info(`reported afterwards: ${actions.join('; ')}`, { receiptId: transactionId });
+      } catch (error) {
+        isRefused ||= error instanceof ChainError && error.code === 'Refused' && !isSettled(error);
+        throw error;
+      }
+    });
   }
 
   async #each(work: (id: string, entry: Entry) => Promise<void> | undefined): Promise<void> {

@@ -34,6 +34,7 @@ export class JournalStore {
   #flushing: NodeJS.Timeout | undefined;
   #next: Promise<boolean> | undefined;
   #warned = -Infinity;
+  #isClosed = false;
 
   constructor(
     private readonly api: Pick<KubeApi, 'get' | 'patch'>,
@@ -52,7 +53,7 @@ export class JournalStore {
     if (this.#bytes - (this.#sizes.get(key) ?? 0) + size > MOST_BYTES) return this.#notWritten('JournalFull', `it has ${this.#sizes.size} entries`);
     this.#count(key, size);
     this.#changes.set(key, text);
-    return this.flush();
+    return this.#flush();
   }
 
   remove(key: string): void {
@@ -82,8 +83,14 @@ export class JournalStore {
     return entries;
   }
 
+  /** Writes what is left. What fails from now on is not tried again by itself: the way to the API server closes with the lease. */
+  close(): Promise<boolean> {
+    this.#isClosed = true;
+    return this.#flush();
+  }
+
   /** Resolves with whether all was written. What the API server may take later goes with the next write, or after a while. */
-  flush(): Promise<boolean> {
+  #flush(): Promise<boolean> {
     return (this.#next ??= this.#turn.through(async () => {
       // Those that come at the same moment come along.
       await Promise.resolve();
@@ -97,14 +104,14 @@ export class JournalStore {
         return true;
       } catch (error) {
         if (!isDeclinedForGood(error)) this.#changes = new Map([...changes, ...this.#changes]);
-        if (this.#changes.size > 0) this.#flushWithin(AGAIN_MS);
+        if (this.#changes.size > 0 && !this.#isClosed) this.#flushWithin(AGAIN_MS);
         return this.#notWritten('JournalNotWritten', describeError(error).message);
       }
     }));
   }
 
   #flushWithin(ms: number): void {
-    this.#flushing ??= setTimeout(() => void this.flush(), ms).unref();
+    this.#flushing ??= setTimeout(() => void this.#flush(), ms).unref();
   }
 
   #count(key: string, size: number): void {

@@ -306,7 +306,7 @@ export class SchedulerReconciler implements Reconciler {
 
   #whyNot(pod: Pod, { code, reason }: FinalisedResult): string {
     if (code === 'Waiting') return [reason, this.sources.cure(pod)].filter(Boolean).join('; ');
-    return `${code}: ${reason}${code === NOT_ADMITTED ? '; if it is from a backup, delete it' : ''}`;
+    return `${code}: ${reason}${code === NOT_ADMITTED ? '; if it is from a backup, or its verdict was lost, delete it' : ''}`;
   }
 
   /** Whether nobody is to give way yet, for there may be room without. */

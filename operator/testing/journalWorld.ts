@@ -20,6 +20,7 @@ export function journalWorld(newKey: () => Parameters<typeof journalSignatures>[
     },
     cut: (name: string): void => void state.cut.add(name),
     look: (name: string) => ({ items: [{ metadata: { name, uid: name, labels: state.cut.has(name) ? { cut: 'true' } : {} } }] }),
+    receipts: (name: string) => state.receipts.filter(({ object }) => object.name === name),
     send: (report: Report, operationId: string) => ({ transactionId: `r${state.receipts.push({ ...report, operationId })}` }),
   };
 
@@ -37,7 +38,7 @@ export function journalWorld(newKey: () => Parameters<typeof journalSignatures>[
       get: (_path: string, query?: { fieldSelector: string }) => ask(() => (query ? outside.look(query.fieldSelector.split('=')[1]!) : { data: state.data })),
       patch: (_path: string, _type: string, { data }: { data: Record<string, string | null> }) => ask(() => outside.write(data)),
     } as ConstructorParameters<typeof JournalStore>[0];
-    const bundles = (name: string) => state.receipts.filter(({ object }) => object.name === name).map((predicate) => ({ envelope: { payload: Buffer.from(JSON.stringify({ predicate })).toString('base64') } }));
+    const bundles = (name: string) => outside.receipts(name).map((predicate) => ({ envelope: { payload: Buffer.from(JSON.stringify({ predicate })).toString('base64') } }));
     const logger = silentLogger();
     const journal = new Journal({
       api,
