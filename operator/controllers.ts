@@ -130,9 +130,10 @@ export function createControllers(parts: Parts) {
   const encClusters = resource(informers.encClusters, encClusterKind({ client, policies, validators, stillRuns, namespaces: allNamespaces }), WORKERS.resource);
   const agreements = resource(informers.agreements, agreementKind({ client, policies, now: parts.now }), WORKERS.resource);
   const policySources = { policies, now: parts.now, policySet: () => client.policySet() };
-  const bisoPolicies = resource(informers.bisoPolicies, policyObjectKind<BisoPolicy>('BisoPolicy', policySources, () => informers.bisoPolicies.list()), WORKERS.resource);
-  const trafficRules = resource(informers.trafficRules, policyObjectKind<TrafficRule>('TrafficRule', policySources, () => informers.trafficRules.list()), WORKERS.resource);
-  const policyExceptions = resource(informers.policyExceptions, policyObjectKind<PolicyException>('PolicyException', policySources, () => informers.policyExceptions.list()), WORKERS.resource);
+  const rulesAndPolicies = () => [...informers.bisoPolicies.list(), ...informers.trafficRules.list()];
+  const bisoPolicies = resource(informers.bisoPolicies, policyObjectKind<BisoPolicy>('BisoPolicy', policySources, rulesAndPolicies), WORKERS.resource);
+  const trafficRules = resource(informers.trafficRules, policyObjectKind<TrafficRule>('TrafficRule', policySources, rulesAndPolicies), WORKERS.resource);
+  const policyExceptions = resource(informers.policyExceptions, policyObjectKind<PolicyException>('PolicyException', policySources, rulesAndPolicies), WORKERS.resource);
   const receipts = new LatestReceipts();
   const proposals = resource(informers.proposals, instructedKind(proposalParts, { client, latest: receipts }), WORKERS.resource);
   const disputes = resource(informers.disputes, instructedKind(disputeParts, { client, latest: receipts }), WORKERS.resource);
@@ -212,6 +213,7 @@ export function createControllers(parts: Parts) {
   for (const some of allPolicies) some.onChange(({ object }) => networkReconciler.seen(object, true));
   const enforcementReconciler = new EnforcementReconciler({
     ...parts,
+    node,
     namespaceLabels,
     networkPoliciesOf: (namespace) => (allPolicies.some((some) => some.whyUnread(namespace)) ? undefined : allPolicies.flatMap((some) => some.byIndex(namespace))),
     admittedIn: ({ name, labels }) => {

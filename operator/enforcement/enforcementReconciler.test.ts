@@ -32,6 +32,7 @@ function stand(image: string, tell: Tell, more: object = {}) {
     admissions: { of: async () => someFacts() },
     decisions: { nodeOf: async () => 'eu-1' },
     regions: { of: async () => 'EU' },
+    node: () => undefined,
     namespaceLabels: () => labels,
     networkPoliciesOf: () => [],
     isKeptOpen: () => false,

@@ -14,7 +14,7 @@ import type { EventRecorder } from '../runtime/eventRecorder.js';
 import { describeError } from '../../kube/describeError.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
 import { ifThere, isKubeError, isOfObject, isTooLarge, withoutValues, type KubeError } from '../../kube/kubeError.js';
-import { RESOURCES, type Pod } from '../../kube/kubeObject.js';
+import { RESOURCES, type Node, type Pod } from '../../kube/kubeObject.js';
 import { whyLeftOut } from '../../kube/largeObjects.js';
 import { isOutline } from '../podCopy.js';
 import { TEMPLATE_HASHES } from '../rolledOutBy.js';
@@ -26,6 +26,7 @@ import type { ClusterDns } from './clusterDns.js';
 import { changedSince } from './changedSince.js';
 import { decide, isViolating, MOVED_WITHIN_MS, STOP_WITHIN_S, type Seen, type Step } from './decide.js';
 import { asksForNode, judge, type Judgement, type RunningPod } from './judge.js';
+import { LateLabels } from './lateLabels.js';
 import { movedFrom, type MovedFrom } from './movedFrom.js';
 import { namespaceNow } from './namespaceNow.js';
 import type { NetworkPolicy } from './networkPolicies.js';
@@ -45,6 +46,7 @@ export interface EnforcementSources {
   admissions: AdmissionBook;
   decisions: DecisionBook;
   regions: NodeRegions;
+  node: (name: string) => Node | undefined;
   namespaceLabels: (name: string) => Record<string, string> | undefined;
   dns?: ClusterDns | undefined;
   /** All in a namespace; undefined where one of them cannot be read. */
@@ -66,6 +68,7 @@ const LOOK_TWICE_MS = 5_000;
 /** A patch that has not succeeded holds up other pods no longer: their owner can stall it. */
 const TURN_MS = 10_000;
 const LOOK_SOON_MS = 1_000;
+const SPARED: Step = { do: 'nothing', why: 'its node has labels that let it stay, of which the ledger has yet to hear', againMs: 5_000 };
 const STOPPED = { reason: 'StoppedByPolicy', message: 'it may not go on running: its events say why' };
 
 type Action = Exclude<Step, { do: 'nothing' | 'mark' }>;
@@ -92,9 +95,11 @@ export class EnforcementReconciler implements Reconciler {
   /** Uids of pods that would else be given, one after another, as long as the first of their ReplicaSet has had in vain. */
   readonly #overdue = boundedCache<true>(50_000, { ttl: MOVED_WITHIN_MS });
   readonly #overtakings: Overtakings;
+  readonly #lateLabels: LateLabels;
 
   constructor(private readonly sources: EnforcementSources) {
     this.#overtakings = new Overtakings(sources.running);
+    this.#lateLabels = new LateLabels(sources.node);
   }
 
   async reconcile(uid: string): Promise<PassResult> {
@@ -110,8 +115,10 @@ export class EnforcementReconciler implements Reconciler {
     this.#suspects.delete(uid);
     const region = await this.sources.regions.of(pod.spec.nodeName);
     const node = asksForNode(client.policySet(), facts) ? await this.sources.regions.record(pod.spec.nodeName) : undefined;
-    const judgement = notAsAdmitted(pod, facts) ?? (await this.#judge(pod, { facts, region, node, time: this.sources.now(), labels: ownLabels(pod) }));
-    return this.#act(pod, judgement, await this.#decide(pod, judgement, region));
+    const judgedOn = async (record: typeof node) => notAsAdmitted(pod, facts) ?? this.#judge(pod, { facts, region, node: record, time: this.sources.now(), labels: ownLabels(pod) });
+    const judgement = await judgedOn(node);
+    const isSpared = node && isViolating(judgement) && (await this.#lateLabels.spares(uid, node, async (record) => !isViolating(await judgedOn(record))));
+    return this.#act(pod, judgement, isSpared ? SPARED : await this.#decide(pod, judgement, region));
   }
 
   async showFailure(uid: string, { code, message }: { code: string; message: string }): Promise<void> {

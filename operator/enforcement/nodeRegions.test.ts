@@ -20,6 +20,7 @@ it('where a policy asks who operates the node', async () => {
     admissions: { of: async () => someFacts() },
     decisions: { nodeOf: async () => 'eu-1' },
     regions,
+    node: () => undefined,
     namespaceLabels: () => ({ [LABELS.enforced]: 'true' }),
     networkPoliciesOf: () => [],
     isKeptOpen: () => false,

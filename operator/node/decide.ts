@@ -69,6 +69,8 @@ function overruled({ name, region, zone }: NodeRecord, { [LABELS.zone]: _zone, .
   return { 'kubernetes.io/hostname': name, ...labels, [LABELS.region]: region, ...(zone === '' ? {} : { [LABELS.zone]: zone }) };
 }
 
+export const labelsOnceReported = (node: Node, record: NodeRecord): Record<string, string> => overruled(record, heardLabels(reportOf(node).labels, record));
+
 /** Extended resources that the node committed. */
 const devicesOf = ({ commitment }: NodeRecord): string[] => Object.keys(commitment.extended ?? {});
 const isKnown = <T>(reported: T | undefined, known: T | undefined): boolean => reported === undefined || isDeepStrictEqual(known, reported);

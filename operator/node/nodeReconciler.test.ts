@@ -139,14 +139,15 @@ it('is reported at once when it is not ready any more, though what others hold o
   expect(known().ready).toBe(false);
 });
 
-it('whose kubelet changes it all the time is reported so often a minute, but at once when it is not ready any more', async () => {
+it.each([{}, { protocol: 2 }])('whose kubelet changes it all the time is reported so often a minute, but at once when it is not ready any more (%o)', async (version) => {
   let [changes, status] = [0, 'True'];
   const node = (): Node => ({ ...MEASURED, metadata: { ...MEASURED.metadata, labels: { ...MEASURED.metadata.labels, disk: String(changes) } }, status: { ...MEASURED.status, conditions: [{ type: 'Ready', status }] } });
-  const { pass, known, ledger } = reconciling({ protocol: 2, node });
+  const { pass, known, ledger } = reconciling({ ...version, node });
   const before = ledger.blocks.length;
   for (; changes < 50; changes++) await pass();
   expect(ledger.blocks.length - before).toBeLessThan(30);
   expect(await pass()).toMatchObject({ quiet: expect.any(String) as string, againMs: expect.any(Number) as number });
+  expect((await pass()).againMs).toBeLessThanOrEqual(60_001);
   expect(known().ready).toBe(true);
   status = 'False';
   await pass();

@@ -77,7 +77,7 @@ export class NodeReconciler implements Reconciler {
     const result = 'quiet' in decision ? decision : await this.#report(node, decision, record!);
     if (fault) throw fault;
     if (!(await this.#open(node, isKnownReady(record, decision, result)))) return { ...result, againMs: CHANGED_MS };
-    return doubt || (record && !takesOthers) ? { ...result, againMs: LOOK_AGAIN_MS } : result;
+    return doubt || (record && !takesOthers) ? { againMs: LOOK_AGAIN_MS, ...result } : result;
   }
 
   /** The next pass tells what others hold of the node, however shortly ago that was told. */

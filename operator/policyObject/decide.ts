@@ -7,7 +7,7 @@ import { isInSync, planRegistration, registrationConditions, type Registration }
 import type { StatusPart } from '../reconcile/resourceReconciler.js';
 import type { SeenPolicyObject } from './gather.js';
 
-const AWAITED_EVERY_MS = 1_000;
+const AWAITED_EVERY_MS = 250;
 
 function transactions({ object, member, yields }: SeenPolicyObject): Pick<Registration, 'put' | 'remove'> {
   const { name, uid = '' } = object.metadata;
@@ -41,7 +41,7 @@ function refusedOf({ object: { kind, metadata }, hash, member, yields, policyHei
 
 export function plan(seen: SeenPolicyObject): Plan {
   const { object, member, awaits, leftMs = 0 } = seen;
-  if (awaits !== undefined && member?.uid === object.metadata.uid) return quiet(`it stays in force until the ledger has answered ${object.kind} ${awaits}`, AWAITED_EVERY_MS);
+  if (awaits !== undefined && member?.uid === object.metadata.uid) return quiet(`it stays in force until the ledger has answered ${awaits}`, AWAITED_EVERY_MS);
   return until(leftMs, planRegistration({ object, onLedger: onLedgerOf(seen), refused: refusedOf(seen), ...transactions(seen) }));
 }
 

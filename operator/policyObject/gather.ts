@@ -19,7 +19,7 @@ export interface SeenPolicyObject<R extends PolicyObject = PolicyObject> {
   isOfVote?: boolean;
   /** The member is of another object, and has been put again since this one took its place. */
   yields?: boolean;
-  /** It is being deleted, and the one of this name, which may be to take its place, is not on the ledger yet. */
+  /** It is being deleted, and this one (`kind name`), which may be to take its place, is not on the ledger yet. */
   awaits?: string | undefined;
   policyHeight: number;
   /** The ledger refused this generation and would do so again. */

@@ -8,10 +8,10 @@ import { Successors } from './successors.js';
 export function policyObjectKind<R extends PolicyObject>(
   kind: R['kind'],
   sources: PolicyObjectSources,
-  all: () => Iterable<R>,
+  rulesAndPolicies: () => PolicyObject[],
 ): ResourceKind<R, SeenPolicyObject<R>> {
   const rivals = new Rivals();
-  const successors = new Successors(all);
+  const successors = new Successors(rulesAndPolicies);
   return {
     kind,
     async gather(object, refused, minHeight) {

@@ -7,18 +7,25 @@ import type { PolicySetReader } from '../ledger/policySetReader.js';
 import type { PolicyObject } from './gather.js';
 import { policyObjectKind } from './policyObjectKind.js';
 
-function start(kind: PolicyObject['kind'] = 'BisoPolicy') {
-  const objectOf = (name: string, more: object = {}) => ({ ...sample(kind), metadata: { name, uid: name, generation: 1, finalizers: [FINALIZER], ...more } }) as PolicyObject;
-  const [old, next] = [objectOf('old', { deletionTimestamp: 'now' }), objectOf('new')];
+type What = 'BisoPolicy' | 'PolicyException' | 'Red' | 'Yellow' | 'Green';
+
+function objectOf(what: What, name: string, more: object = {}): PolicyObject {
+  const rule = sample('TrafficRule');
+  const object = what === 'BisoPolicy' || what === 'PolicyException' ? sample(what) : { ...rule, spec: { ...rule.spec, light: what } };
+  return { ...object, metadata: { name, uid: name, generation: 1, finalizers: [FINALIZER], ...more } };
+}
+
+function start(deleted: What = 'BisoPolicy', applied = deleted) {
+  const [old, next] = [objectOf(deleted, 'old', { deletionTimestamp: 'now' }), objectOf(applied, 'new')];
   const policies = { member: async () => ({ member: { uid: 'old', generation: 1 }, policyHeight: 7 }) } as unknown as PolicySetReader;
-  const reconciled = policyObjectKind(kind, { policies, now: () => 0, policySet: aPolicySet }, () => [old, next]);
+  const reconciled = policyObjectKind(old.kind, { policies, now: () => 0, policySet: aPolicySet }, () => [old, next]);
   const planned = async () => reconciled.plan(await reconciled.gather(old, () => undefined));
   return { next, planned, isRemoved: async () => (await planned()).steps.length > 0 };
 }
 
-it.each(['BisoPolicy', 'TrafficRule'] as const)('a %s that is deleted stays until the ledger has answered one that came with it', async (kind) => {
-  const { next, planned, isRemoved } = start(kind);
-  expect(await planned()).toEqual({ steps: [], why: `it stays in force until the ledger has answered ${kind} new`, againMs: 1_000 });
+it.each<[What, What]>([['BisoPolicy', 'BisoPolicy'], ['BisoPolicy', 'Red'], ['Red', 'Red'], ['Red', 'BisoPolicy'], ['Yellow', 'Yellow']])('%s, deleted, stays until the ledger has answered %s, which came with it', async (deleted, applied) => {
+  const { next, planned, isRemoved } = start(deleted, applied);
+  expect(await planned()).toEqual({ steps: [], why: `it stays in force until the ledger has answered ${next.kind} new`, againMs: 250 });
   next.status = { observedGeneration: 1 };
   expect(await isRemoved()).toBe(true);
 });
@@ -40,6 +47,13 @@ it('nor for one that is deleted too', async () => {
   expect(await isRemoved()).toBe(true);
 });
 
-it('an exception is taken back at once', async () => {
-  expect(await start('PolicyException').isRemoved()).toBe(true);
+it('nor for edits that came after it', async () => {
+  const { next, isRemoved } = start();
+  expect(await isRemoved()).toBe(false);
+  [next.metadata.generation, next.status] = [2, { observedGeneration: 1 }];
+  expect(await isRemoved()).toBe(true);
+});
+
+it.each<[What, What]>([['PolicyException', 'BisoPolicy'], ['Green', 'Green'], ['Green', 'Red'], ['Yellow', 'Red']])('%s is taken back at once, though %s is pending', async (deleted, applied) => {
+  expect(await start(deleted, applied).isRemoved()).toBe(true);
 });

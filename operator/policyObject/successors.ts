@@ -5,22 +5,33 @@ import type { PolicyObject } from './gather.js';
 /** One whose passes fail keeps no other in force for good. */
 const LONGEST_MS = 60_000;
 
-const isPending = ({ metadata, status }: PolicyObject): boolean => metadata.deletionTimestamp === undefined && status?.observedGeneration !== metadata.generation;
+const isAnswered = ({ metadata, status }: PolicyObject, generation = 0): boolean => metadata.deletionTimestamp !== undefined || (status?.observedGeneration ?? 0) >= generation;
+const lightOf = (object: PolicyObject) => (object.kind === 'TrafficRule' ? object.spec.light : undefined);
+
+/** What only lets through goes at once: it would outlast the edit of a rule that overrode it. A Yellow rule does both, and waits for a new one like it. */
+function mayWait(object: PolicyObject, other: PolicyObject): boolean {
+  const light = lightOf(object);
+  if (light === 'Yellow') return lightOf(other) === light && other.status?.observedGeneration === undefined;
+  return light === 'Red' || object.kind === 'BisoPolicy';
+}
 
 export class Successors {
-  /** By uid, when its removal first had to wait. */
-  readonly #since = boundedCache<number>(5_000);
+  /** By uid of one that is deleted: the generations that were pending when that was first seen, by uid. */
+  readonly #awaited = boundedCache<{ until: number; generations: Map<string | undefined, number | undefined> }>(5_000);
 
-  /** `all`: those of one kind. */
-  constructor(private readonly all: () => Iterable<PolicyObject>) {}
+  constructor(private readonly rulesAndPolicies: () => PolicyObject[]) {}
 
-  /** For an object that is being deleted: the name of another that the ledger has not answered yet, if it is to wait for that. An exception is taken back at once. */
-  awaitedBy({ kind, metadata: { uid = '', deletionTimestamp } }: PolicyObject): string | undefined {
-    if (deletionTimestamp === undefined || kind === 'PolicyException') return undefined;
-    const pending = [...this.all()].find(isPending);
-    if (!pending) return undefined;
-    const since = this.#since.get(uid) ?? performance.now();
-    this.#since.set(uid, since);
-    return performance.now() - since < LONGEST_MS ? pending.metadata.name : undefined;
+  /** For an object that is being deleted: kind and name of another that the ledger has not answered yet, if it is to wait for that. */
+  awaitedBy(object: PolicyObject): string | undefined {
+    const { uid = '', deletionTimestamp } = object.metadata;
+    if (deletionTimestamp === undefined) return undefined;
+    const all = this.rulesAndPolicies();
+    if (!this.#awaited.has(uid)) {
+      const pending = all.filter((other) => !isAnswered(other, other.metadata.generation) && mayWait(object, other));
+      this.#awaited.set(uid, { until: performance.now() + LONGEST_MS, generations: new Map(pending.map(({ metadata }) => [metadata.uid, metadata.generation])) });
+    }
+    const { until, generations } = this.#awaited.get(uid)!;
+    const awaited = performance.now() < until ? all.find((other) => !isAnswered(other, generations.get(other.metadata.uid))) : undefined;
+    return awaited && `${awaited.kind} ${awaited.metadata.name}`;
   }
 }
