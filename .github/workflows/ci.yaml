@@ -15,7 +15,7 @@ jobs:
       - uses: actions/setup-go@v5
         with: { go-version: '1.26' }
       - run: sudo apt-get update
-      - run: make verify lint-chart audit
+      - run: make verify lint-chart bench-scan audit
       - run: make test-unit test-integration
   e2e:
     runs-on: ubuntu-24.04

@@ -57,7 +57,7 @@ export interface EnforcementSources {
   isKeptOpen: (namespace: string) => boolean;
   /** Makes sure that the pod which `label` labels is cut off. Settles as that. */
   cutOff: (namespace: string, label: () => Promise<boolean>) => Promise<boolean>;
-  /** The pod's judgement is another one. */
+  /** The pod was judged, maybe otherwise than before. */
   found: (pod: Pod) => void;
   /** What time it is for the validators, ms since the epoch. */
   now: () => number;
