@@ -117,6 +117,7 @@ export class EnforcementReconciler implements Reconciler {
     const node = asksForNode(client.policySet(), facts) ? await this.sources.regions.record(pod.spec.nodeName) : undefined;
     const judgedOn = async (record: typeof node) => notAsAdmitted(pod, facts) ?? this.#judge(pod, { facts, region, node: record, time: this.sources.now(), labels: ownLabels(pod) });
     const judgement = await judgedOn(node);
+    if (!isViolating(judgement)) this.#lateLabels.heard(uid);
     const isSpared = node && isViolating(judgement) && (await this.#lateLabels.spares(uid, node, async (record) => !isViolating(await judgedOn(record))));
     return this.#act(pod, judgement, isSpared ? SPARED : await this.#decide(pod, judgement, region));
   }

@@ -10,8 +10,8 @@ import { RunningPods } from './runningPods.js';
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
-/** `labels`: of the Node; the ledger has none of them. */
-function start(labels: Record<string, string>) {
+/** `labels`: of the Node; `heard`: those that the ledger has. */
+function start(labels: Record<string, string>, heard: Record<string, string> = {}) {
   const running = new RunningPods();
   running.put({ metadata: { name: 'p', namespace: 'payments', uid: 'p', labels: { [RUNTIME_LABELS.region]: 'EU' } }, spec: { nodeName: 'eu-1', containers: [{ name: 'main', image: 'app:1' }] }, status: { phase: 'Running' } } as unknown as Pod);
   const pci = aPolicy('pci', { enforcement: 'continuous', violationAction: 'terminate_connection', rules: [aRule({ requirement: { expression: '"pci" in node.labels' } })] });
@@ -22,7 +22,7 @@ function start(labels: Record<string, string>) {
     running,
     admissions: { of: async () => someFacts() },
     decisions: { nodeOf: async () => 'eu-1' },
-    regions: { of: async () => 'EU', record: async () => ({ ...aNode('eu-1'), zone: '' }) },
+    regions: { of: async () => 'EU', record: async () => ({ ...aNode('eu-1'), labels: heard, zone: '' }) },
     node: (name: string) => ({ metadata: { name, labels } }),
     namespaceLabels: () => ({ [LABELS.enforced]: 'true' }),
     networkPoliciesOf: () => [],
@@ -42,6 +42,16 @@ function start(labels: Record<string, string>) {
 it('is spared for 90 s, once in ten minutes', async () => {
   const pass = start({ pci: 'yes' });
   expect([await pass(), await pass(89_000), await pass(1_000), await pass(509_000), await pass(1_000)]).toEqual(['again in 5000', 'again in 5000', 'cut', 'cut', 'again in 5000']);
+});
+
+it('is spared again once the ledger has let it stay', async () => {
+  const heard: Record<string, string> = {};
+  const pass = start({ pci: 'yes' }, heard);
+  await pass();
+  heard.pci = 'yes';
+  expect(await pass(100_000)).toBe('again in undefined');
+  delete heard.pci;
+  expect(await pass()).toBe('again in 5000');
 });
 
 it('is not spared for a label that would not let it stay', async () => {

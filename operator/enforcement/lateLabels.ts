@@ -16,6 +16,11 @@ export class LateLabels {
 
   constructor(private readonly node: (name: string) => Node | undefined) {}
 
+  /** It may stay by what the ledger has. */
+  heard(uid: string): void {
+    this.#since.delete(uid);
+  }
+
   /** Of a pod that may not stay by `record`: whether to wait, for `mayStay` by the labels that the ledger has yet to hear of. */
   async spares(uid: string, record: NodeRecord, mayStay: (record: NodeRecord) => Promise<boolean>): Promise<boolean> {
     const node = this.node(record.name);

@@ -23,7 +23,7 @@ function start(deleted: What = 'BisoPolicy', applied = deleted) {
   return { next, planned, isRemoved: async () => (await planned()).steps.length > 0 };
 }
 
-it.each<[What, What]>([['BisoPolicy', 'BisoPolicy'], ['BisoPolicy', 'Red'], ['Red', 'Red'], ['Red', 'BisoPolicy'], ['Yellow', 'Yellow']])('%s, deleted, stays until the ledger has answered %s, which came with it', async (deleted, applied) => {
+it.each<[What, What]>([['BisoPolicy', 'BisoPolicy'], ['BisoPolicy', 'Red'], ['Red', 'Red'], ['Red', 'BisoPolicy'], ['Yellow', 'Yellow'], ['Yellow', 'Red'], ['Green', 'Green'], ['Green', 'Yellow']])('%s, deleted, stays until the ledger has answered %s, which came with it', async (deleted, applied) => {
   const { next, planned, isRemoved } = start(deleted, applied);
   expect(await planned()).toEqual({ steps: [], why: `it stays in force until the ledger has answered ${next.kind} new`, againMs: 250 });
   next.status = { observedGeneration: 1 };
@@ -47,13 +47,19 @@ it('nor for one that is deleted too', async () => {
   expect(await isRemoved()).toBe(true);
 });
 
-it('nor for edits that came after it', async () => {
+it.each(['Green', 'Yellow'] as const)('a %s rule waits for no edit', async (light) => {
+  const { next, isRemoved } = start(light);
+  [next.metadata.generation, next.status] = [2, { observedGeneration: 1 }];
+  expect(await isRemoved()).toBe(true);
+});
+
+it('none waits for edits that came after it', async () => {
   const { next, isRemoved } = start();
   expect(await isRemoved()).toBe(false);
   [next.metadata.generation, next.status] = [2, { observedGeneration: 1 }];
   expect(await isRemoved()).toBe(true);
 });
 
-it.each<[What, What]>([['PolicyException', 'BisoPolicy'], ['Green', 'Green'], ['Green', 'Red'], ['Yellow', 'Red']])('%s is taken back at once, though %s is pending', async (deleted, applied) => {
+it.each<[What, What]>([['PolicyException', 'BisoPolicy'], ['Green', 'Red'], ['Green', 'BisoPolicy']])('%s is taken back at once, though %s is pending', async (deleted, applied) => {
   expect(await start(deleted, applied).isRemoved()).toBe(true);
 });

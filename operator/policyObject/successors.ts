@@ -8,10 +8,12 @@ const LONGEST_MS = 60_000;
 const isAnswered = ({ metadata, status }: PolicyObject, generation = 0): boolean => metadata.deletionTimestamp !== undefined || (status?.observedGeneration ?? 0) >= generation;
 const lightOf = (object: PolicyObject) => (object.kind === 'TrafficRule' ? object.spec.light : undefined);
 
-/** What only lets through goes at once: it would outlast the edit of a rule that overrode it. A Yellow rule does both, and waits for a new one like it. */
+/** A rule that lets through waits only for new ones that may take its place: else it would outlast the edit of a rule that overrode it. An exception goes at once. */
 function mayWait(object: PolicyObject, other: PolicyObject): boolean {
   const light = lightOf(object);
-  if (light === 'Yellow') return lightOf(other) === light && other.status?.observedGeneration === undefined;
+  const isNew = other.status?.observedGeneration === undefined;
+  if (light === 'Green') return isNew && other.kind === 'TrafficRule' && other.spec.light !== 'Red';
+  if (light === 'Yellow') return isNew;
   return light === 'Red' || object.kind === 'BisoPolicy';
 }
 
