@@ -9,10 +9,11 @@ import { policyObjectKind } from './policyObjectKind.js';
 
 type What = 'BisoPolicy' | 'PolicyException' | 'Red' | 'Yellow' | 'Green';
 
+/** With the status that the API server gives a new one. */
 function objectOf(what: What, name: string, more: object = {}): PolicyObject {
   const rule = sample('TrafficRule');
   const object = what === 'BisoPolicy' || what === 'PolicyException' ? sample(what) : { ...rule, spec: { ...rule.spec, light: what } };
-  return { ...object, metadata: { name, uid: name, generation: 1, finalizers: [FINALIZER], ...more } };
+  return { ...object, metadata: { name, uid: name, generation: 1, finalizers: [FINALIZER], ...more }, status: { observedGeneration: 0 } };
 }
 
 function start(deleted: What = 'BisoPolicy', applied = deleted) {

@@ -11,7 +11,7 @@ const lightOf = (object: PolicyObject) => (object.kind === 'TrafficRule' ? objec
 /** A rule that lets through waits only for new ones that may take its place: else it would outlast the edit of a rule that overrode it. An exception goes at once. */
 function mayWait(object: PolicyObject, other: PolicyObject): boolean {
   const light = lightOf(object);
-  const isNew = other.status?.observedGeneration === undefined;
+  const isNew = !isAnswered(other, 1);
   if (light === 'Green') return isNew && other.kind === 'TrafficRule' && other.spec.light !== 'Red';
   if (light === 'Yellow') return isNew;
   return light === 'Red' || object.kind === 'BisoPolicy';
