@@ -1,4 +1,5 @@
 // Why the verifying client could not do what was asked: a code, the sentence for a person, and what the validators said.
+import type { TransactionResult } from '../types.js';
 
 export type ChainErrorCode =
   /** Fewer than f+1 validators answered. */
@@ -28,6 +29,8 @@ export interface ChainErrorDetails {
   refusal?: Refusal;
   /** Id of a transaction that some validators have stored, too few, or may have: it may be executed all the same. */
   stored?: string;
+  /** With `Timeout` of a transaction that validators have: how it ends after all. Rejects with 'Expired' or 'Stopped'. */
+  result?: Promise<TransactionResult>;
   /** Endpoints that did not answer, or not with anything usable, and why. */
   faults?: { endpoint: string; fault: string }[];
 }

@@ -60,7 +60,7 @@ export class PendingResults {
 export function withTimeout(result: Promise<FinalisedResult>, transactionId: string, timeoutMs: number): Promise<FinalisedResult> {
   return new Promise((resolve, reject) => {
     const timer = setTimeout(
-      () => reject(new ChainError('Timeout', `transaction ${transactionId} was not final within ${timeoutMs} ms; it may still be executed`)),
+      () => reject(new ChainError('Timeout', `transaction ${transactionId} was not final within ${timeoutMs} ms; it may still be executed`, { result })),
       timeoutMs,
     );
     result.then(resolve, reject).finally(() => clearTimeout(timer));

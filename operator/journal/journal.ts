@@ -60,7 +60,7 @@ const WAIT_MS = 2_000;
 /** Longer than between two readings of the journal. */
 const REMEMBERED_MS = 10 * 60_000;
 
-/** After a timeout it will come into a block, and what is refused for good is refused again. */
+/** After a timeout validators have it, and what is refused for good is refused again. */
 const isSettled = (error: unknown): boolean => (error instanceof ChainError && error.code === 'Timeout') || isRefusedForGood(error);
 const whatOf = ({ trace: { kind, namespace, name } }: Deed): string => `${kind} ${namespace}/${name}`;
 const sameness = ({ trace: { kind, namespace, name, uid, has } }: Deed): string => JSON.stringify([kind, namespace, name, uid, has]);
@@ -226,13 +226,24 @@ export class Journal {
       this.#strike(id);
       return result;
     } catch (error) {
-      if (isSettled(error)) this.#strike(id);
-      else {
+      if (isSettled(error)) {
+        this.#strike(id);
+        this.#follow(id, report, error as ChainError);
+      } else {
         if (this.#busy.delete(id)) this.#owe(id, { report });
         this.#later();
       }
       throw error;
     }
+  }
+
+  /** It is owed again if no block takes it after all. Until then it is not in the store: a long halt would fill that, and each new leader send all once more. */
+  #follow(id: string, report: Report, { details }: ChainError): void {
+    void details.result?.then(wasUnpaid, ({ code }: ChainError) => code === 'Expired').then((isLost) => {
+      if (!isLost) return;
+      this.#owe(id, { report });
+      this.#later();
+    });
   }
 
   async #adopt(): Promise<void> {
