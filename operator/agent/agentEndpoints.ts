@@ -37,21 +37,23 @@ export function agentEndpoints({ config, api, client, chain, logger, metrics, ke
     toSign?.queue.add('endpoints');
   });
   const pods = new ServicePods({ api, logger, metrics, changed });
-  const wanted = () => {
+  const announced = announcedIn(config.nodes);
+  const wanted = (listed: readonly WantedEndpoint[]) => {
     const [serving, pausing] = [pods.wanted(), pods.pausing()];
     const kept = new Set(withinRoom([...(serving ?? []), ...pausing]));
     const isKept = (endpoint: WantedEndpoint) => kept.has(endpoint);
-    return { wanted: [...announcedIn(config.nodes), ...(serving ?? []).filter(isKept)], pausing: pausing.filter(isKept), complete: serving !== undefined };
+    return { wanted: [...listed, ...(serving ?? []).filter(isKept)], pausing: pausing.filter(isKept), complete: serving !== undefined };
   };
   const signed = () => {
-    const { wanted: serving, pausing, complete } = wanted();
+    const { wanted: serving, pausing, complete } = wanted(announced);
     return { wanted: withinRoom([...serving, ...pausing]), complete };
   };
   const toSign = config.toSign && new Controller(new ToSignReconciler({ api, place: config.toSign, wanted: signed }), logger, metrics, { workers: 1 });
   const beats: EndpointBeats = new EndpointBeats({
     chain,
     logger,
-    wanted,
+    // Those of the nodes file would keep a node that has left on the ledger.
+    wanted: () => wanted(announced.filter(({ nodeId }) => isInCluster(nodeId))),
     // Also of a node whose key it lacks, if that is not there: its endpoints would keep it on the ledger.
     onLedger: () => endpointsOnLedger(client, ({ name, operator }) => operator === config.key.publicKey && (offers !== undefined || keys.has(name) || !isInCluster(name))),
     isCommitted,

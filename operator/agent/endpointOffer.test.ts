@@ -10,6 +10,8 @@ import { offeredSigner } from './endpointSigners.js';
 
 const endpoint = (host: number): WantedEndpoint => ({ serviceId: 'payments/api', nodeId: 'eu-1', endpointUrl: `http://10.0.0.${host}:80`, capabilities: [] });
 
+const COMMITMENT = '{"blsPublicKey":"own"}';
+
 let offer: ConfigMap | undefined;
 let patches: number;
 const api = {
@@ -21,11 +23,11 @@ const api = {
     return Promise.resolve(offer);
   },
 } as unknown as KubeApi;
-const onNode = (toSign: WantedEndpoint[] | undefined) => new EndpointOfferReconciler({ api, namespace: 'enc-nodes', chainId: 'enc-test', key: { publicKey: '', privateKey: nodeSecret('eu-1') }, toSign: () => toSign });
+const onNode = (toSign: WantedEndpoint[] | undefined) => new EndpointOfferReconciler({ api, namespace: 'enc-nodes', chainId: 'enc-test', key: { publicKey: 'own', privateKey: nodeSecret('eu-1') }, toSign: () => toSign });
 const signed = offeredSigner(() => offer);
 
 beforeEach(() => {
-  [offer, patches] = [{ metadata: { name: 'eu-1' }, data: { 'commitment.json': '{}' } }, 0];
+  [offer, patches] = [{ metadata: { name: 'eu-1' }, data: { 'commitment.json': COMMITMENT } }, 0];
 });
 
 describe("a node's own agent", () => {
@@ -41,7 +43,11 @@ describe("a node's own agent", () => {
     await onNode(undefined).reconcile('eu-1');
     expect(signed(endpoint(1))).toBeDefined();
     await onNode([]).reconcile('eu-1');
-    expect(offer!.data).toEqual({ 'commitment.json': '{}' });
+    expect(offer!.data).toEqual({ 'commitment.json': COMMITMENT });
+  });
+  it('signs none with a key that the node is not offered with, as while its TPM fails after an upgrade', async () => {
+    offer!.data!['commitment.json'] = '{"blsPublicKey":"former"}';
+    expect([await onNode([endpoint(1)]).reconcile('eu-1'), patches]).toEqual([{ quiet: 'the node is not offered with this key yet', againMs: 1_000 }, 0]);
   });
   it('waits for the node to be offered', async () => {
     offer = undefined;

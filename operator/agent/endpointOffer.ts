@@ -11,6 +11,7 @@ import { RESOURCES, within, type ConfigMap } from '../../kube/kubeObject.js';
 import type { Logger } from '../runtime/logger.js';
 import type { OperatorMetrics } from '../runtime/metrics.js';
 import type { WantedEndpoint } from './endpointPlan.js';
+import { commitmentIn } from './offer.js';
 import { toSignOn, type ConfigMapName } from './toSign.js';
 
 const ENDPOINTS_KEY = 'endpoints.json';
@@ -53,8 +54,11 @@ export class EndpointOfferReconciler implements Reconciler {
     if (!wanted) return { quiet: 'it is not known what to sign' };
     const path = RESOURCES.ConfigMap.path(name, namespace);
     try {
+      const offer = await api.get<ConfigMap>(path);
+      // The ledger would refuse each of them again and again, for a fee.
+      if (commitmentIn(offer)?.blsPublicKey !== key.publicKey) return { quiet: 'the node is not offered with this key yet', againMs: WAIT_FOR_OFFER_MS };
       const endpoints = wanted.map((endpoint) => signServiceEndpoint(chainId, endpoint, key.privateKey));
-      if (isDeepStrictEqual(endpointsIn(await api.get<ConfigMap>(path)), endpoints)) return { quiet: 'they are offered so', againMs: LOOK_AGAIN_MS };
+      if (isDeepStrictEqual(endpointsIn(offer), endpoints)) return { quiet: 'they are offered so', againMs: LOOK_AGAIN_MS };
       await api.patch(path, 'application/merge-patch+json', { data: { [ENDPOINTS_KEY]: endpoints.length > 0 ? JSON.stringify(endpoints) : null } });
       return { againMs: LOOK_AGAIN_MS };
     } catch (error) {
@@ -78,7 +82,8 @@ export interface EndpointOfferParts extends Omit<EndpointOfferSources, 'toSign' 
   asked: ConfigMapName;
 }
 
-export function offerEndpoints({ api, logger, metrics, node, asked, ...sources }: EndpointOfferParts): { start(): void; stop(): Promise<void> } {
+/** `offered`: the node's offer was written, and may be a new one without them. */
+export function offerEndpoints({ api, logger, metrics, node, asked, ...sources }: EndpointOfferParts): { start(): void; offered(): void; stop(): Promise<void> } {
   const maps = new Informer<ConfigMap>(api, within(asked.namespace, RESOURCES.ConfigMap), logger, metrics, { query: { fieldSelector: `metadata.name=${asked.name}` } });
   const toSign = (name: string) => (maps.synced ? maps.list().flatMap((map) => toSignOn(name, map)) : undefined);
   const controller = new Controller(new EndpointOfferReconciler({ ...sources, api, toSign }), logger, metrics, { workers: 1 });
@@ -90,6 +95,7 @@ export function offerEndpoints({ api, logger, metrics, node, asked, ...sources }
       controller.start();
       void maps.start().then(() => controller.queue.add(node));
     },
+    offered: () => controller.queue.add(node),
     stop: async () => {
       await Promise.all([maps.stop(), controller.stop()]);
     },

@@ -124,9 +124,20 @@ describe("nodes' own agents", () => {
     const offers = new Informer<ConfigMap>(holder, within('enc-nodes', RESOURCES.ConfigMap), silentLogger(), createMetrics());
     await offers.start();
     const api = as.get('node-b')!;
-    const own = offerEndpoints({ api, logger: silentLogger(), metrics: createMetrics(), node: 'node-b', namespace: 'enc-nodes', chainId: CHAIN, key: createNodeKey(), asked: place });
+    const ofNode = { api, namespace: 'enc-nodes', chainId: CHAIN, key: createNodeKey() };
+    const own = offerEndpoints({ ...ofNode, logger: silentLogger(), metrics: createMetrics(), node: 'node-b', asked: place });
+    const node = await api.get<Node>(RESOURCES.Node.path('node-b'));
+    const offering = new OfferReconciler({ ...ofNode, events: new EventRecorder(api, silentLogger(), 'test'), node: () => node, named: new Map(), networkBandwidth: 0, offered: own.offered });
+    const offer = async () => {
+      await offering.reconcile('node-b');
+      await vi.waitFor(() => expect(endpointsIn(offers.get('enc-nodes/node-b'))).toMatchObject([wanted[1]]), { timeout: 10_000 });
+    };
     own.start();
-    await vi.waitFor(() => expect(endpointsIn(offers.get('enc-nodes/node-b'))).toMatchObject([wanted[1]]), { timeout: 10_000 });
+    await offer();
+    // As when its Node is deleted, and registers again.
+    await must(kubectl, ['delete', 'configmap', 'node-b', '-n', 'enc-nodes']);
+    await vi.waitFor(() => expect(offers.get('enc-nodes/node-b')).toBeUndefined(), { timeout: 10_000 });
+    await offer();
     expect(commitmentIn(offers.get('enc-nodes/node-b')), 'beside its commitment').toMatchObject({ name: 'node-b' });
     await Promise.all([own.stop(), offers.stop()]);
     await expect(api.patch(RESOURCES.ConfigMap.path(place.name, place.namespace), 'application/merge-patch+json', { data: {} })).rejects.toMatchObject({ status: 403 });

@@ -70,12 +70,12 @@ async function run({ kubeconfig, node: name, namespace, chainId, nodesFile, node
   const metrics = createMetrics();
   const api = kubeApiFor(kubeconfig);
   const nodes = new Informer<Node>(api, RESOURCES.Node, logger, metrics, { query: { fieldSelector: `metadata.name=${name}` } });
-  const reconciler = new OfferReconciler({ api, events: new EventRecorder(api, logger, os.hostname()), node: (one) => nodes.get(one), named, namespace, chainId, key, networkBandwidth, tpm: tpm === undefined ? undefined : new Tpm(tpm), keepBack });
+  const endpoints = toSign && offerEndpoints({ api, logger, metrics, node: name, namespace, chainId, key, asked: toSign });
+  const reconciler = new OfferReconciler({ api, events: new EventRecorder(api, logger, os.hostname()), node: (one) => nodes.get(one), named, namespace, chainId, key, networkBandwidth, tpm: tpm === undefined ? undefined : new Tpm(tpm), keepBack, offered: endpoints?.offered });
   const controller = new Controller(reconciler, logger, metrics, { workers: 1 });
   nodes.onChange((change) => {
     if (change.type !== 'updated' || bearsOnCommitment(change.old, change.object)) controller.queue.add(name);
   });
-  const endpoints = toSign && offerEndpoints({ api, logger, metrics, node: name, namespace, chainId, key, asked: toSign });
   const asked = new Promise<void>((resolve) => {
     for (const signal of ['SIGTERM', 'SIGINT'] as const) process.once(signal, () => resolve());
   });

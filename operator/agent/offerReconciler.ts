@@ -32,6 +32,8 @@ export interface OfferSources {
   networkBandwidth: number;
   /** The resource by which the agent got the TPM. */
   keepBack?: string | undefined;
+  /** Hears when the offer was written, or may have been. */
+  offered?: (() => void) | undefined;
 }
 
 export class OfferReconciler implements Reconciler {
@@ -58,7 +60,8 @@ export class OfferReconciler implements Reconciler {
     const againMs = tpm ? LOOK_FOR_CHALLENGE_MS : LOOK_AGAIN_MS;
     if ('quiet' in decision) return { ...decision, againMs };
     const attestationProof = tpm ? await tpm.quote(blockHash, { name, blsPublicKey: key.publicKey }) : null;
-    await serverSideApply(api, RESOURCES.ConfigMap, offerOf(namespace, node, signNodeCommitment({ chainId, ...decision.commit, attestationProof }, key.privateKey)));
+    const offer = offerOf(namespace, node, signNodeCommitment({ chainId, ...decision.commit, attestationProof }, key.privateKey));
+    await serverSideApply(api, RESOURCES.ConfigMap, offer).finally(this.sources.offered);
     this.#hasQuoted = true;
     return { againMs };
   }
