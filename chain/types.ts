@@ -80,8 +80,8 @@ export interface Payloads extends FlowPayloads, EconomyPayloads, EvidencePayload
   'node.challenge': { name: string };
   /** Nodes of the sender that are there. */
   'node.beat': { nodes: string[] };
-  /** Its owner gives it up, or an operator finds that its beats have ended. */
-  'node.lost': { name: string; reason: string };
+  /** Its owner gives it up, or an operator finds that its beats have ended. `asOf` = time of the last block that the sender had seen, ms; left out until protocol version 2. */
+  'node.lost': { name: string; reason: string; asOf?: number };
   'admission.verdict': { facts: AdmissionFacts; verdict: Verdict };
   /** `volumes` = which nodes reach each of the pod's volumes; left out where all do, and until protocol version 2. */
   'placement.request': { podUid: string; specHash: string; attempt: number; volumes?: NodeTerms[] };

@@ -2,7 +2,7 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ChainError, reasonCodeOf } from '../chain/client/chainError.js';
-import { isPolicyRace, OF_ITS_FORM } from '../chain/client/refusals.js';
+import { cureForAccount, isPolicyRace, OF_ITS_FORM } from '../chain/client/refusals.js';
 import type { ChainClient } from '../chain/client/types.js';
 import { KubeError } from '../kube/kubeError.js';
 import { evaluate } from '../policy/evaluate.js';
@@ -127,7 +127,7 @@ function failure(error: unknown): Answered {
         decision: 'failed',
         code: refusal.code,
       };
-    const cure = refusal?.code === 'InsufficientFunds' ? 'the account of this webhook needs a balance (docs/operations/runbooks/account-low.md)' : 'try again when they answer';
+    const cure = cureForAccount(error, 'this webhook') ?? 'try again when they answer';
     const why =
       error.code === 'NotStarted'
         ? 'this webhook has just started and has not read the policies in force yet; try again in a moment'

@@ -18,6 +18,12 @@ const passes = (refusal?: Refusal): boolean => refusal !== undefined && (PASSING
 export const isRefusedForGood = (error: unknown): boolean =>
   error instanceof ChainError && error.code === 'Refused' && !passes(error.details.refusal) && !CURABLE.has(error.details.refusal?.code ?? '');
 
+/** What to do where validators refuse the account of a program, such as `this webhook`, that needs the role `webhook`; undefined for other errors. */
+export function cureForAccount({ details: { refusal } }: ChainError, program: string): string | undefined {
+  if (refusal?.code === 'InsufficientFunds') return `the account of ${program} needs a balance (docs/operations/runbooks/account-low.md)`;
+  return refusal?.code === 'NotPermitted' ? `${program} needs a key with the role webhook (docs/operations/lost-keys.md)` : undefined;
+}
+
 /** Validators refuse a verdict because their policies moved on meanwhile. */
 export const isPolicyRace = (error: unknown): boolean => error instanceof ChainError && error.code === 'Refused' && POLICY_RACE.has(error.details.refusal?.code ?? '');
 

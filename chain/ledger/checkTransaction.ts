@@ -1,5 +1,6 @@
 // What a validator checks before it promises, durably and signed, that a transaction will be executed.
 import { stateKeys, type AccountRecord, type Genesis } from '../types.js';
+import { heirOf, isReplaced } from './accounts/heirOf.js';
 import { mustHaveRole } from './accounts/mustHaveRole.js';
 import { mustBeReproducible } from './admission/verdictRules.js';
 import { mustBeReproducibleFlow } from './flows/flowOperations.js';
@@ -21,21 +22,20 @@ export interface CheckContext {
   /** The validator's clock, ms since the epoch: what a verdict's time is compared with. */
   time: number;
   isKnown: IsKnown;
+  /** Transactions of its sender that wait for a block already: their receipts are paid first. */
+  waiting?: number;
 }
 
 /**
  * Why it may not be acknowledged; undefined when it may. That its operation is then applied is not promised, for that is decided by the
  * state of its block; but a verdict that does not follow from its inputs is not even acknowledged.
  */
-export function checkTransaction(
-  reader: StateReader,
-  read: ReadTransaction,
-  { genesis, height, time, isKnown }: CheckContext,
-): LedgerError | undefined {
+export function checkTransaction(reader: StateReader, read: ReadTransaction, context: CheckContext): LedgerError | undefined {
+  const { genesis, height, isKnown } = context;
   const invalid = invalidity(read, { reader, chainId: genesis.chainId, height, isKnown }) ?? prematurity(reader, height, read.transaction.body);
   if (invalid) return invalid;
   try {
-    mustBeTaken(reader, read, genesis, time);
+    mustBeTaken(reader, read, context);
     return undefined;
   } catch (cause) {
     if (cause instanceof Refusal) return new LedgerError(cause.code, cause.message, undefined, { cause });
@@ -43,12 +43,15 @@ export function checkTransaction(
   }
 }
 
-function mustBeTaken(reader: StateReader, { transaction: { body } }: ReadTransaction, genesis: Genesis, time: number): void {
+function mustBeTaken(reader: StateReader, { transaction: { body } }: ReadTransaction, { genesis, time, waiting = 0 }: CheckContext): void {
   const account = recordAt<AccountRecord>(reader, stateKeys.account(body.sender))!;
   const { roles, fee } = operationKind(body.type);
+  const state = new Overlay(reader);
+  // Such a key has neither roles nor funds, and can get none.
+  if (account.roles.length === 0 && isReplaced(state, body.sender)) throw new Refusal('NotPermitted', `a vote has replaced key ${body.sender}; sign with its new key, ${heirOf(state, body.sender)}`);
   mustHaveRole(account, roles, body.type);
-  const parameters = parametersIn(new Overlay(reader), genesis);
-  mustAfford(account, parameters.receiptFee + (fee?.(parameters) ?? 0));
+  const parameters = parametersIn(state, genesis);
+  mustAfford(account, (waiting + 1) * parameters.receiptFee + (fee?.(parameters) ?? 0));
   if (body.type !== 'admission.verdict' && body.type !== 'flow.decision') return;
   const pointer = policyPointer(reader);
   const policy = { pointer, set: policySetAt(reader, pointer.policyHeight)! };

@@ -96,7 +96,7 @@ export const payloadShapes: { [T in TransactionType]: Shape<Payloads[T]> } = {
   'node.report': shapeOf<Payloads['node.report']>()({ name: objectName, ready: literal(true, false), labels, taints: array(taint, 0, 64) }, { allocatable: measured, others: held }),
   'node.challenge': shapeOf<Payloads['node.challenge']>()({ name: objectName }),
   'node.beat': shapeOf<Payloads['node.beat']>()({ nodes: array(objectName, 1, 1_000) }),
-  'node.lost': shapeOf<Payloads['node.lost']>()({ name: objectName, reason }),
+  'node.lost': shapeOf<Payloads['node.lost']>()({ name: objectName, reason }, { asOf: integer(0, Number.MAX_SAFE_INTEGER) }),
   'node.remove': shapeOf<Payloads['node.remove']>()({ name: objectName }),
   'admission.verdict': shapeOf<Payloads['admission.verdict']>()({ facts: admissionFacts, verdict }),
   'flow.decision': shapeOf<Payloads['flow.decision']>()({ request: flowRequestShape, verdict }),

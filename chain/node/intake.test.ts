@@ -82,6 +82,21 @@ describe('Intake', () => {
     await stop();
   });
 
+  it('acknowledges no more of a sender than its balance pays for, but keeps what other validators have', async () => {
+    const { chain, pool, intake, stop } = await start();
+    const poor = generateEd25519();
+    const [account, fee] = [poor.publicKey, network.genesis.economics.receiptFee];
+    const funds = [testTransaction(network, 'stake.bond', { account, name: 'poor', amount: 1 }), testTransaction(network, 'account.transfer', { account, amount: 3 * fee })];
+    const executed = chain.build(funds, chain.header.timestamp + 1, 0);
+    await chain.commit(executed, testCertificate(network, 1, executed.digest));
+    const sent = Array.from({ length: 5 }, () => testTransaction({ ...network, operator: poor }, 'stake.bond', { account, name: 'poor', amount: 1 }));
+    const { acknowledgements, refusals } = await intake.submit(sent);
+    expect([acknowledgements.length, refusals.map(({ code }) => code)]).toEqual([3, ['InsufficientFunds', 'InsufficientFunds']]);
+    await intake.gossiped(1, sent);
+    expect(pool.size).toBe(5);
+    await stop();
+  });
+
   it('limits the rate of an account that somebody opened, not that of a program or a member, nor what other validators pass on', async () => {
     const { chain, pool, intake, stop } = await start();
     const [opened, member] = [generateEd25519(), network.keys[0]!.ed25519];

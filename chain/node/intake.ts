@@ -151,12 +151,12 @@ export class Intake {
   }
 
   #take(read: ReadTransaction): Waiting | Refusal {
-    const fault = this.#check(read);
+    const { sender } = read.transaction.body;
+    const fault = this.#check(read, this.pool.countOf(sender));
     if (fault) {
       this.pace.refused?.(read.raw, fault.code);
       return refusal(read.id, fault);
     }
-    const { sender } = read.transaction.body;
     const full = this.pool.room({ id: read.id, sender, bytes: Buffer.byteLength(read.raw), isStranger: this.#isStranger(sender) });
     if (full) {
       const message = full === 'Full' ? 'the mempool is full; try again when blocks have made room' : `account ${sender} has too many transactions waiting; try again in a moment`;
@@ -172,9 +172,10 @@ export class Intake {
     return entry;
   }
 
-  #check(read: ReadTransaction): LedgerError | undefined {
+  /** `waiting` counts for clients alone: what another validator passes on, that one has promised. */
+  #check(read: ReadTransaction, waiting = 0): LedgerError | undefined {
     const { genesis, state, height, isKnown } = this.chain;
-    return checkTransaction(state, read, { genesis, height: height + 1, time: Date.now(), isKnown });
+    return checkTransaction(state, read, { genesis, height: height + 1, time: Date.now(), isKnown, waiting });
   }
 
   #entry({ id, raw, leaf, transaction: { body } }: ReadTransaction, own: boolean, durable: Promise<void>): Waiting {

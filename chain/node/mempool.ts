@@ -93,6 +93,10 @@ export class Mempool {
     return this.#byLeaf.get(leaf);
   }
 
+  countOf(sender: string): number {
+    return this.#queues.get(sender)?.waiting.size ?? 0;
+  }
+
   /** Whether one more from this sender would be taken; 'known' when it waits already. */
   room({ id, sender, bytes, isStranger = false }: Pick<Waiting, 'id' | 'sender' | 'bytes' | 'isStranger'>): Exclude<AddOutcome, 'added'> | undefined {
     if (this.#waiting.has(id)) return 'known';

@@ -9,6 +9,7 @@ import { ifThere } from '../../kube/kubeError.js';
 import { RESOURCES, type Node } from '../../kube/kubeObject.js';
 import { CommitmentRefused } from './commitmentRefused.js';
 import { LateCommitments } from './lateCommitments.js';
+import { lossOf } from './lossOf.js';
 
 /** What is to be committed of a node, signed by its key; or why nothing is. Throws CommitmentRefused. */
 export type CommitmentSource = (name: string, node: Node | undefined, record: NodeRecord | undefined) => Promise<({ commitment: NodeCommitment } | { quiet: string }) & { againMs?: number }>;
@@ -110,9 +111,9 @@ export class AgentReconciler implements Reconciler {
 
   /** Another machine may have taken the name: it inherits neither the region nor the TPM quote, and is committed as any new one. */
   async #replace(node: Node, { name, lost, allocated }: NodeRecord): Promise<PassResult> {
-    const { chain, events } = this.sources;
+    const { client, chain, events } = this.sources;
     const again = { againMs: REPLACED_MS };
-    if (lost === undefined) return { ...(await this.#send('node.lost', { name, reason: REPLACED })), ...again };
+    if (lost === undefined) return { ...(await this.#send('node.lost', await lossOf(client, name, REPLACED))), ...again };
     this.committed.delete(name);
     if (allocated.pods > 0) {
       const note = 'it is committed when the pods are gone that were placed on the former Node of its name';

@@ -108,6 +108,11 @@ describe('POST /v1/decisions', () => {
     expect(await post(flow)).toMatchObject({ status: 503, body: { error: { code: 'Unreachable', message: expect.stringContaining('1 of 4') as string } } });
   });
 
+  it.each([['InsufficientFunds', 'account-low.md'], ['NotPermitted', 'lost-keys.md']])('names the cure for %s', async (code, page) => {
+    failures = [new ChainError('Refused', 'no', { refusal: { code, message: 'no' } })];
+    expect(await post(flow)).toMatchObject({ status: 503, body: { error: { code, message: expect.stringContaining(page) as string } } });
+  });
+
   it('decides again when the policies moved on meanwhile', async () => {
     failures = [new ChainError('Refused', 'stale', { refusal: { code: 'StalePolicyHeight', message: 'stale' } } as never)];
     expect((await post(flow)).status).toBe(200);

@@ -5,6 +5,7 @@ import express, { type ErrorRequestHandler, type Express, type RequestHandler } 
 import { HeldBytes } from '../../api/heldBytes.js';
 import { SharedBudget } from '../../api/sharedBudget.js';
 import { ChainError, reasonCodeOf } from '../../chain/client/chainError.js';
+import { cureForAccount } from '../../chain/client/refusals.js';
 import { ShapeError } from '../../receipts/shape.js';
 import { StalePolicies, type Decision } from './decide.js';
 import type { Metrics } from './metrics.js';
@@ -43,7 +44,10 @@ const UNREADABLE: Readonly<Record<number, Fault>> = {
 function faultOf(error: unknown): Fault {
   if (error instanceof ShapeError) return { status: 422, code: 'InvalidRequest', message: error.message };
   if (error instanceof Busy) return { status: 503, code: 'Busy', message: 'not decided, because too many decisions are under way; try again in a moment' };
-  if (error instanceof ChainError) return { status: 503, code: reasonCodeOf(error), message: `not decided, because the decision could not be recorded: ${error.message}; try again when the validators answer` };
+  if (error instanceof ChainError) {
+    const cure = cureForAccount(error, 'this traffic light') ?? 'try again when the validators answer';
+    return { status: 503, code: reasonCodeOf(error), message: `not decided, because the decision could not be recorded: ${error.message}; ${cure}` };
+  }
   if (error instanceof StalePolicies) return { status: 503, code: error.code, message: `not decided, because ${error.message}` };
   const status = (error as { status?: unknown } | null)?.status;
   if (typeof status === 'number' && status >= 400 && status < 500) return UNREADABLE[status] ?? { status: 400, code: 'MalformedRequest', message: 'the body is no JSON object; send a flow with data, source and destination' };

@@ -4,9 +4,11 @@ import type { CourtPayloads } from '../../courtTypes.js';
 import { ballotCommitment } from '../../courtBallot.js';
 import type { SlashRecord } from '../../economyTypes.js';
 import type { TransactionResult } from '../../types.js';
+import { checkTransaction } from '../checkTransaction.js';
 import { ARBITRATORS, DAY, GovernedChain, governedGenesis } from '../testing/governedChain.js';
 import { agreementDeploy, agreementSpec } from '../testing/samplePayloads.js';
 import { BPI, keyOf } from '../testing/testGenesis.js';
+import { TransactionReader, type ReadTransaction } from '../transactionReader.js';
 
 let chain: GovernedChain;
 beforeEach(() => {
@@ -62,6 +64,13 @@ it.each<[string, () => TransactionResult]>([
 ])('%s for the old key is refused with the new one', (_what, tried) => {
   replace('processor');
   expect(tried()).toMatchObject({ code: 'UnknownAccount', reason: expect.stringContaining(`name its new key, ${of('fresh')}`) as string });
+});
+
+it('validators tell who signs with the old key of the new one', () => {
+  replace('processor');
+  const read = new TransactionReader().read(chain.sign('processor', 'stake.unbond', { amount: BPI })) as ReadTransaction;
+  const refusal = checkTransaction(chain.state, read, { genesis: chain.genesis, height: chain.nextHeight, time: chain.nextTime, isKnown: () => false });
+  expect(refusal).toMatchObject({ code: 'NotPermitted', message: expect.stringContaining(`sign with its new key, ${of('fresh')}`) as string });
 });
 
 it('stake on its way out', () => {

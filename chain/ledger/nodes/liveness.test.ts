@@ -32,6 +32,15 @@ describe('node.lost', () => {
     expect(lose('node-operator', 'eu-1')).toMatchObject({ code: 'Unchanged' });
   });
   it.each([
+    [0, 'Lost'],
+    [1, 'Stale'],
+  ])('that has waited %i ms more than a block and a silence take is %s', (more, code) => {
+    const { timestamp: asOf } = chain.header;
+    const time = asOf + testGenesis().consensus.blockTimeMs + NODE_SILENT_MS + more;
+    expect(chain.run('node-operator', 'node.lost', { name: 'eu-1', reason: '', asOf }, time)).toMatchObject({ code });
+    expect(node('eu-1').lost !== undefined).toBe(code === 'Lost');
+  });
+  it.each([
     [1, 'Lost'],
     [2, 'NotPermitted'],
   ])('by version %i is %s when a validator says it, which does not see the cluster', (protocol, code) => {

@@ -51,9 +51,11 @@ function beat({ payload: { nodes }, body: { sender }, state, block }: Operation<
  * The owner may give its node up at any time; others only when its beats have ended, as of the block before this one, so that the first
  * block after the chain stood still holds the beats that waited for it. A node that never beat is judged by its reports alone.
  */
-function lose({ payload: { name, reason }, body: { sender }, roles, state, block }: Operation<'node.lost'>): Effect {
+function lose({ payload: { name, reason, asOf }, body: { sender }, roles, state, block }: Operation<'node.lost'>): Effect {
   const node = mustKnow(state, name);
   if (node.lost !== undefined) return applied('Unchanged', `node ${name} is lost already: ${node.lost}`);
+  const ageMs = block.timestamp - (asOf ?? block.timestamp);
+  if (ageMs > block.genesis.consensus.blockTimeMs + NODE_SILENT_MS) throw new Refusal('Stale', `that node ${name} is lost was said ${ageMs} ms ago, and it may be back; say it again if it is not`);
   const own = node.operator === sender;
   // Its agent may be away for a moment. Pods are removed from a lost node, so who says it has to see whether the node is there.
   if (!own && !roles.includes('operator') && protocolAt(state, block.height) >= 2)

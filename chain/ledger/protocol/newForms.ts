@@ -11,6 +11,7 @@ const isNew: { readonly [T in TransactionType]?: (payload: Payloads[T]) => boole
   'admission.verdict': ({ facts: { pod } }) => pod?.gated !== undefined || (pod?.constraints?.spread ?? []).some((term) => (term.nodeAffinityPolicy ?? term.nodeTaintsPolicy) !== undefined),
   'agreement.deploy': ({ spec: { terms } }) => (terms.policyHashes ?? terms.name ?? terms.chainId) !== undefined,
   'node.commit': ({ extended = {} }) => Object.keys(extended).length > DEVICES_OF_VERSION_1,
+  'node.lost': ({ asOf }) => asOf !== undefined,
   'node.report': ({ allocatable, others }) => others !== undefined || allocatable?.extended !== undefined,
   'participation.report': ({ certificates }) => certificates.some(({ header }) => header === undefined),
   'placement.request': ({ volumes }) => volumes !== undefined,
