@@ -1,4 +1,5 @@
 // Service discovery and load balancing by consensus: endpoints signed by their node's key, and how a service's calls are shared among them (agreement 2.1, 2.3).
+import type { Dated } from './dated.js';
 
 /** ServiceEndpoint of agreement 2.1, signed with the BLS key of its node. */
 export interface ServiceEndpoint {
@@ -24,7 +25,7 @@ export interface EndpointPayloads {
   'endpoint.put': ServiceEndpoint;
   'endpoint.remove': { serviceId: string; endpointUrl: string };
   /** Of endpoints on the sender's nodes. */
-  'endpoint.beat': { endpoints: EndpointHealth[] };
+  'endpoint.beat': Dated & { endpoints: EndpointHealth[] };
 }
 
 export interface EndpointRecord extends ServiceEndpoint {

@@ -1,10 +1,12 @@
 // The chain's data model: genesis, transactions, blocks, state records and acknowledgements (agreement 1, 3, 8.1).
+import type { Dated } from './dated.js';
 import type { AdmissionFacts, AgreementState, LedgerNode, NodeExplanation, NodeTerms, Verdict } from '../policy/types.js';
 import type { BlockHeader, Certificate, ResourceUsage, Validator, ValidatorSet } from '../receipts/types.js';
 import type { BatchPlace } from './batchSignature.js';
 import type { CourtPayloads } from './courtTypes.js';
 import type { TpmQuote } from '../crypto/tpmQuote.js';
 import type { EndpointPayloads } from './endpointTypes.js';
+export { DATED } from './dated.js';
 export type { EndpointHealth, EndpointRecord, LoadBalancingDecision, ServiceEndpoint } from './endpointTypes.js';
 import type { EconomyPayloads, GenesisEconomy } from './economyTypes.js';
 import type { EvidencePayloads } from './evidenceTypes.js';
@@ -67,7 +69,7 @@ export interface Payloads extends FlowPayloads, EconomyPayloads, EvidencePayload
   'workload.remove': { namespace: string; name: string; uid: string };
   'node.commit': NodeCommitment;
   /** `allocatable` = as the cluster measures it, `others` = what pods hold of it that the chain did not place; they count only from the operator, whom the node does not belong to. */
-  'node.report': {
+  'node.report': Dated & {
     name: string;
     ready: boolean;
     labels: Record<string, string>;
@@ -79,14 +81,14 @@ export interface Payloads extends FlowPayloads, EconomyPayloads, EvidencePayload
   /** Asks for the nonce of the node's next TPM quote. */
   'node.challenge': { name: string };
   /** Nodes of the sender that are there. */
-  'node.beat': { nodes: string[] };
-  /** Its owner gives it up, or an operator finds that its beats have ended. `asOf` = time of the last block that the sender had seen, ms; left out until protocol version 2. */
-  'node.lost': { name: string; reason: string; asOf?: number };
+  'node.beat': Dated & { nodes: string[] };
+  /** Its owner gives it up, or an operator finds that its beats have ended. */
+  'node.lost': Dated & { name: string; reason: string };
   'admission.verdict': { facts: AdmissionFacts; verdict: Verdict };
   /** `volumes` = which nodes reach each of the pod's volumes; left out where all do, and until protocol version 2. */
-  'placement.request': { podUid: string; specHash: string; attempt: number; volumes?: NodeTerms[] };
+  'placement.request': Dated & { podUid: string; specHash: string; attempt: number; volumes?: NodeTerms[] };
   /** `usage` = what was measured of the pod, for its receipt; left out where nothing was. */
-  'placement.transition': { podUid: string; to: 'Running' | 'Completed' | 'Failed' | 'Released'; reason: string; usage?: ResourceUsage };
+  'placement.transition': Dated & { podUid: string; to: 'Running' | 'Completed' | 'Failed' | 'Released'; reason: string; usage?: ResourceUsage };
   /** `podUid` waits for the place of `victimUid`, as the ledger decided when it was asked to place it. */
   'placement.preempt': { podUid: string; victimUid: string };
   'reconcile.report': { object: ObjectReference; generation: number; outcome: 'applied' | 'failed'; reason: string; actions: string[] };

@@ -108,7 +108,6 @@ describe('a transaction of a form that protocol version 2 brought', () => {
     ['an end with a successor', () => chain.sign('operator', 'proposal.submit', { ...proposal, content: { kind: 'Termination', cause: 'voluntary', successor: { chainId: 'next', genesisHash: '0'.repeat(64) } } })],
     ['a case against a vote', () => chain.sign('operator', 'case.open', dispute)],
     ["a report of others' pods", () => chain.sign('operator', 'node.report', nodeReport('eu-1', { others: measured }))],
-    ['since when a node is lost', () => chain.sign('node-operator', 'node.lost', { name: 'eu-1', reason: '', asOf: 0 })],
     ['a report of devices', () => chain.sign('operator', 'node.report', nodeReport('eu-1', { allocatable: { ...measured, extended: {} } }))],
     ['a node with more than 16 kinds of devices', () => chain.sign('node-operator', 'node.commit', nodeCommit('eu-3', { extended: Object.fromEntries(Array.from({ length: 17 }, (_, index) => [`example.com/d${index}`, 1])) }))],
     ['where the volumes of a pod can be used', () => chain.sign('operator', 'placement.request', { ...samplePayloads['placement.request'](), volumes: [[{ matchExpressions: [] }]] })],

@@ -3,6 +3,7 @@ import { stateKeys, type AccountRecord, type Role, type TransactionResult, type 
 import { mustHaveRole } from './accounts/mustHaveRole.js';
 import { mustAfford, payFee } from './fees/fees.js';
 import { Refusal } from './ledgerError.js';
+import { mustBeRecent } from './mustBeRecent.js';
 import type { BlockContext, Effect, Operation, OperationKind } from './operation.js';
 import { operationKind } from './operations.js';
 import { protocolAt } from './protocol/protocol.js';
@@ -44,6 +45,7 @@ function settle(
     payFee(state, body.sender, 'receipts', block.parameters.receiptFee);
     mustHaveRole(account, kind.roles, body.type);
     mustAfford(fork.read<AccountRecord>(stateKeys.account(body.sender))!, kind.fee?.(block.parameters) ?? 0);
+    mustBeRecent(fork, block, body);
     const effect = kind.execute({ ...operation, state: fork });
     if (protocolAt(state, block.height) >= 2) fork.mustBeWritable();
     state.adopt(fork);

@@ -12,7 +12,7 @@ import { admissionFacts, affinityTerm, dataFacts, verdict } from './admission/ad
 import { courtShapes } from './court/courtShapes.js';
 import { economyShapes } from './economyShapes.js';
 import { governanceShapes } from './governance/governanceShapes.js';
-import { dictionary, generation, labels, namespaceName, objectName, reason, shapeOf, uid } from './shapes.js';
+import { asOf, dictionary, generation, labels, namespaceName, objectName, reason, shapeOf, uid } from './shapes.js';
 import { endpointShapes } from './endpoints/endpointShapes.js';
 import { instructionShapes } from './instructions/instructionShapes.js';
 import { specShape } from './specShape.js';
@@ -93,19 +93,19 @@ export const payloadShapes: { [T in TransactionType]: Shape<Payloads[T]> } = {
   }),
   'workload.remove': workloadRemoval,
   'node.commit': commitment,
-  'node.report': shapeOf<Payloads['node.report']>()({ name: objectName, ready: literal(true, false), labels, taints: array(taint, 0, 64) }, { allocatable: measured, others: held }),
+  'node.report': shapeOf<Payloads['node.report']>()({ name: objectName, ready: literal(true, false), labels, taints: array(taint, 0, 64) }, { allocatable: measured, others: held, asOf }),
   'node.challenge': shapeOf<Payloads['node.challenge']>()({ name: objectName }),
-  'node.beat': shapeOf<Payloads['node.beat']>()({ nodes: array(objectName, 1, 1_000) }),
-  'node.lost': shapeOf<Payloads['node.lost']>()({ name: objectName, reason }, { asOf: integer(0, Number.MAX_SAFE_INTEGER) }),
+  'node.beat': shapeOf<Payloads['node.beat']>()({ nodes: array(objectName, 1, 1_000) }, { asOf }),
+  'node.lost': shapeOf<Payloads['node.lost']>()({ name: objectName, reason }, { asOf }),
   'node.remove': shapeOf<Payloads['node.remove']>()({ name: objectName }),
   'admission.verdict': shapeOf<Payloads['admission.verdict']>()({ facts: admissionFacts, verdict }),
   'flow.decision': shapeOf<Payloads['flow.decision']>()({ request: flowRequestShape, verdict }),
-  'placement.request': shapeOf<Payloads['placement.request']>()({ podUid: uid, specHash: hex(32), attempt: integer(0, 0xffff_ffff) }, { volumes: array(array(affinityTerm, 1, 16), 1, 32) }),
+  'placement.request': shapeOf<Payloads['placement.request']>()({ podUid: uid, specHash: hex(32), attempt: integer(0, 0xffff_ffff) }, { volumes: array(array(affinityTerm, 1, 16), 1, 32), asOf }),
   'placement.transition': shapeOf<Payloads['placement.transition']>()({
     podUid: uid,
     to: literal('Running', 'Completed', 'Failed', 'Released'),
     reason,
-  }, { usage: resourceUsageShape }),
+  }, { usage: resourceUsageShape, asOf }),
   'placement.preempt': shapeOf<Payloads['placement.preempt']>()({ podUid: uid, victimUid: uid }),
   'reconcile.report': shapeOf<Payloads['reconcile.report']>()({
     object: reference,

@@ -48,3 +48,6 @@ export const uuid = pattern(/^[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}$/, 'a 
 export const generation = integer(0, 0xffff_ffff);
 export const reason = text(0, 1024);
 export const roles = array(literal('operator', 'webhook', 'node-operator', 'party', 'validator', 'identity'), 0, 6);
+
+/** Of chain/dated.ts. */
+export const asOf = integer(0, Number.MAX_SAFE_INTEGER);

@@ -61,6 +61,20 @@ it('a Node that takes the name of another inherits nothing: what ran there goes,
   expect(await pass()).toEqual([{ quiet: 'as it is' }, undefined, false]);
 });
 
+it('a Node that took a name during a halt is looked at again as soon as that ends', async () => {
+  let uid = 'first';
+  let end!: (result: object) => void;
+  const result = new Promise<never>((resolve) => (end = resolve as typeof end));
+  const wake = vi.fn();
+  const reconciler = agentOf(new ReadyChain(), { wake, node: () => ({ metadata: { name: 'eu-1', uid } }), chain: { send: () => Promise.reject(new ChainError('Timeout', 'late', { result })) } });
+  await reconciler.reconcile('eu-1');
+  uid = 'second';
+  await expect(reconciler.reconcile('eu-1')).rejects.toThrow('late');
+  expect(wake).not.toHaveBeenCalled();
+  end({ code: 'Stale' });
+  await vi.waitFor(() => expect(wake).toHaveBeenCalledWith('eu-1'));
+});
+
 it.each<[string, () => Promise<object>, string | undefined]>([
   ['is another, where it was gone', () => Promise.reject(new KubeError('NotFound', 404, 'gone')), 'another Node has taken its name'],
   ['is the same, where only the watch had not told of it', async () => ({}), undefined],

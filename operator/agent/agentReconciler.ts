@@ -1,4 +1,5 @@
 // Commits nodes to the ledger under the account that answers for them, again when what they can give changes, and removes those that left the cluster: gather → decide → apply.
+import { ChainError } from '../../chain/client/chainError.js';
 import type { ChainClient } from '../../chain/client/types.js';
 import { stateKeys, type EndpointRecord, type NodeCommitment, type NodeRecord, type Payloads } from '../../chain/types.js';
 import type { ChainWriter } from '../ledger/chainWriter.js';
@@ -9,7 +10,6 @@ import { ifThere } from '../../kube/kubeError.js';
 import { RESOURCES, type Node } from '../../kube/kubeObject.js';
 import { CommitmentRefused } from './commitmentRefused.js';
 import { LateCommitments } from './lateCommitments.js';
-import { lossOf } from './lossOf.js';
 
 /** What is to be committed of a node, signed by its key; or why nothing is. Throws CommitmentRefused. */
 export type CommitmentSource = (name: string, node: Node | undefined, record: NodeRecord | undefined) => Promise<({ commitment: NodeCommitment } | { quiet: string }) & { againMs?: number }>;
@@ -111,9 +111,9 @@ export class AgentReconciler implements Reconciler {
 
   /** Another machine may have taken the name: it inherits neither the region nor the TPM quote, and is committed as any new one. */
   async #replace(node: Node, { name, lost, allocated }: NodeRecord): Promise<PassResult> {
-    const { client, chain, events } = this.sources;
+    const { chain, events } = this.sources;
     const again = { againMs: REPLACED_MS };
-    if (lost === undefined) return { ...(await this.#send('node.lost', await lossOf(client, name, REPLACED))), ...again };
+    if (lost === undefined) return { ...(await this.#send('node.lost', { name, reason: REPLACED })), ...again };
     this.committed.delete(name);
     if (allocated.pods > 0) {
       const note = 'it is committed when the pods are gone that were placed on the former Node of its name';
@@ -128,7 +128,12 @@ export class AgentReconciler implements Reconciler {
   /** It is spoken for no more. */
   async #send<T extends 'node.remove' | 'node.lost'>(type: T, payload: Payloads[T]): Promise<{ receiptId: string }> {
     this.committed.delete(payload.name);
-    const { outcome, code, reason, transactionId } = await this.sources.chain.send(type, payload);
+    const wake = () => this.sources.wake?.(payload.name);
+    const { outcome, code, reason, transactionId } = await this.sources.chain.send(type, payload).catch((error: unknown) => {
+      // After a halt it is stale, and until the next try the node would get pods as the former of its name.
+      if (error instanceof ChainError) void error.details.result?.then(wake, wake);
+      throw error;
+    });
     if (outcome !== 'applied') throw new CommitmentRefused(code, reason);
     if (type === 'node.remove') this.#uids.delete(payload.name);
     return { receiptId: transactionId };

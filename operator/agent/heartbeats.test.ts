@@ -6,12 +6,10 @@ import { Heartbeats, type HeartbeatSources } from './heartbeats.js';
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
-const client = { head: () => ({ timestamp: Date.now() }), policySet: () => ({ protocol: 2 }) };
 const heartbeatsOf = (names: readonly string[], send: (type: string, payload: { nodes: string[] }) => Promise<unknown>) =>
   new Heartbeats({
     api: { get: () => Promise.resolve({ items: names.map((name) => ({ metadata: { name }, spec: { renewTime: 'then' } })) }) },
     chain: { send },
-    client,
     logger: silentLogger(),
     places: [],
     committed: () => names,
@@ -56,7 +54,7 @@ it('gives up no node whose lease is late after the API server was away', async (
     return Promise.resolve({ items: [...['a', 'b', 'c'].map((name) => lease(name, at)), lease('late', at < 26_000 ? 0 : at)] });
   };
   const send = vi.fn((_type: string) => Promise.resolve({ outcome: 'applied' }));
-  const heartbeats = new Heartbeats({ api: { get }, chain: { send }, client, logger: silentLogger(), places: [], committed: () => ['a', 'b', 'c', 'late'] } as unknown as HeartbeatSources);
+  const heartbeats = new Heartbeats({ api: { get }, chain: { send }, logger: silentLogger(), places: [], committed: () => ['a', 'b', 'c', 'late'] } as unknown as HeartbeatSources);
   heartbeats.start();
   await vi.advanceTimersByTimeAsync(40_000);
   heartbeats.stop();
@@ -72,7 +70,7 @@ it.each([0, 1_000, 2_000, 3_000])('gives up no node for one list that is answere
   };
   const sent: [string, number][] = [];
   const send = async (type: string) => (sent.push([type, Date.now() - began]), { outcome: 'applied' });
-  const heartbeats = new Heartbeats({ api: { get }, chain: { send }, client, logger: silentLogger(), places: [], committed: () => names } as unknown as HeartbeatSources);
+  const heartbeats = new Heartbeats({ api: { get }, chain: { send }, logger: silentLogger(), places: [], committed: () => names } as unknown as HeartbeatSources);
   heartbeats.start();
   await vi.advanceTimersByTimeAsync(120_000);
   heartbeats.stop();
@@ -86,7 +84,6 @@ it('does not hold the lease of a node that has left against the next of its name
   const heartbeats = new Heartbeats({
     api: { get: async () => ({ items: leases.map((name) => ({ metadata: { name }, spec: { renewTime: String(Date.now()) } })) }) },
     chain: { send: async (type: string, { name }: { name: string }) => (type === 'node.lost' && lost.push(name), { outcome: 'applied' }) },
-    client,
     logger: silentLogger(),
     places: [],
     committed: () => committed,
@@ -101,16 +98,11 @@ it('does not hold the lease of a node that has left against the next of its name
   expect(lost).toEqual([]);
 });
 
-it.each([
-  [1, ['Lost'], [undefined]],
-  [2, ['Lost'], [expect.any(Number)]],
-  [2, ['Stale', 'Lost'], [expect.any(Number), expect.any(Number)]],
-])('by version %i gives a node up until that is not stale: %j', async (protocol, codes, times) => {
-  const said: (number | undefined)[] = [];
+it.each([[['Lost']], [['Stale', 'Lost']]])('gives a node up until that is not stale: %j', async (codes) => {
+  let said = 0;
   const heartbeats = new Heartbeats({
     api: { get: async () => ({ items: ['stays', 'n'].map((name) => ({ metadata: { name }, spec: { renewTime: name === 'n' ? 'then' : String(Date.now()) } })) }) },
-    chain: { send: async (type: string, { asOf }: { asOf?: number }) => (type === 'node.lost' ? { code: codes[said.push(asOf) - 1] } : { outcome: 'applied' }) },
-    client: { ...client, policySet: () => ({}), getState: async () => ({ value: { version: protocol } }) },
+    chain: { send: async (type: string) => (type === 'node.lost' ? { code: codes[said++] } : { outcome: 'applied' }) },
     logger: silentLogger(),
     places: [],
     committed: () => ['stays', 'n'],
@@ -118,5 +110,5 @@ it.each([
   heartbeats.start();
   await vi.advanceTimersByTimeAsync(60_000);
   heartbeats.stop();
-  expect(said).toEqual(times);
+  expect(said).toBe(codes.length);
 });

@@ -7,7 +7,6 @@ import type { KubeList, KubeObject } from '../../kube/kubeObject.js';
 import type { Logger } from '../runtime/logger.js';
 import type { NodePlace } from './config.js';
 import { HealthBook } from './healthBook.js';
-import { lossOf, type LossSources } from './lossOf.js';
 
 const LEASES = '/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases';
 const LOOK_MS = 2_000;
@@ -21,7 +20,6 @@ type Lease = KubeObject & { spec?: { renewTime?: string; leaseDurationSeconds?: 
 
 export interface HeartbeatSources {
   api: KubeApi;
-  client: LossSources;
   chain: ChainWriter;
   logger: Logger;
   places: readonly NodePlace[];
@@ -128,7 +126,7 @@ export class Heartbeats {
     if (this.#givenUp.has(name)) return;
     this.#givenUp.add(name);
     try {
-      const { code, reason, transactionId } = await this.sources.chain.send('node.lost', await lossOf(this.sources.client, name, 'its kubelet does not answer'));
+      const { code, reason, transactionId } = await this.sources.chain.send('node.lost', { name, reason: 'its kubelet does not answer' });
       if (code === 'Stale') this.#givenUp.delete(name);
       this.sources.logger.warn(reason, { node: name, receiptId: transactionId });
     } catch (error) {

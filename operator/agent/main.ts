@@ -57,7 +57,7 @@ async function run(config: AgentConfig): Promise<number> {
   const learn = async () => {
     for (const name of [...(await reconciler.learn()), ...nodes.list().map(({ metadata }) => metadata.name)]) controller.queue.add(name);
   };
-  const heartbeats = new Heartbeats({ api, client, chain, logger, places: config.nodes, committed: () => [...reconciler.committed], learn });
+  const heartbeats = new Heartbeats({ api, chain, logger, places: config.nodes, committed: () => [...reconciler.committed], learn });
   const endpoints = agentEndpoints({ config, api, client, chain, logger, metrics, keys, offers, isCommitted: (name) => reconciler.committed.has(name), isInCluster: (name) => nodes.get(name) !== undefined });
   const begin = async (): Promise<void> => {
     await startWithPatience(() => client.start(), logger, stopping.signal);

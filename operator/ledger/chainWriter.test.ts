@@ -31,3 +31,14 @@ it('tells each time what was done, though it reads as a report that still waits 
   for (const operationId of ['first', 'second']) await expect(writer.send('reconcile.report', {} as never, { operationId })).rejects.toThrow('late');
   expect(submit).toHaveBeenCalledTimes(2);
 });
+
+it.each([[1, {}], [2, { asOf: 5 }]])('under version %i, what it sees of the cluster is sent with %j', async (version, date) => {
+  const submit = vi.fn((_type: string, _payload: object) => Promise.resolve({ finalised: () => Promise.resolve({ code: 'Heard' }) }));
+  const getState = vi.fn(() => Promise.resolve({ value: { version } }));
+  const writer = new ChainWriter({ submit, getState, head: () => ({ height: 1, timestamp: 5 }) } as unknown as ChainClient, createMetrics());
+  await writer.send('node.remove', { name: 'a' });
+  await writer.send('node.beat', { nodes: ['b'] });
+  await writer.send('node.remove', { name: 'c' });
+  expect(submit.mock.calls.map(([, payload]) => payload)).toEqual([{ name: 'a' }, { nodes: ['b'], ...date }, { name: 'c' }]);
+  expect(getState).toHaveBeenCalledOnce();
+});

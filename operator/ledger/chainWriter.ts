@@ -1,9 +1,10 @@
 // Sends a transaction and waits until it is verified final; a refusal by the ledger is an answer, not an error.
 import { ChainError } from '../../chain/client/chainError.js';
 import type { ChainClient, FinalisedResult, Submission, SubmitOptions } from '../../chain/client/types.js';
-import type { Payloads, TransactionType } from '../../chain/types.js';
+import { DATED, type Payloads, type TransactionType } from '../../chain/types.js';
 import { describeError } from '../../kube/describeError.js';
 import type { OperatorMetrics } from '../runtime/metrics.js';
+import { LedgerVersion } from './ledgerVersion.js';
 
 const FINALITY_MS = 30_000;
 
@@ -12,13 +13,16 @@ export class ChainWriter {
   #open = { height: 0, submissions: new Map<string, Submission>() };
   /** Of the transaction that has ended last: too few validators took it, or its block was not seen in time. */
   isUnanswered = false;
+  readonly #version: LedgerVersion;
 
   constructor(
     private readonly client: ChainClient,
     private readonly metrics: OperatorMetrics,
     /** While it says no, only what was done is told: who leads no more would decide by what is past. */
     private readonly mayWrite: () => boolean = () => true,
-  ) {}
+  ) {
+    this.#version = new LedgerVersion(client);
+  }
 
   /** Rejects with ChainError: Unreachable, Refused, Timeout, Expired or Stopped. After those the transaction may still be executed: read the ledger again. */
   async send<T extends TransactionType>(type: T, payload: Payloads[T], options?: SubmitOptions): Promise<FinalisedResult> {
@@ -39,8 +43,9 @@ export class ChainWriter {
   }
 
   /** While the chain stands still, who asks the same again waits for the same transaction: else it would have thousands of each to execute after a night. What was done is told each time. */
-  async #ask<T extends TransactionType>(type: T, payload: Payloads[T], options?: SubmitOptions): Promise<FinalisedResult> {
-    const { height } = this.client.head();
+  async #ask<T extends TransactionType>(type: T, given: Payloads[T], options?: SubmitOptions): Promise<FinalisedResult> {
+    const { height, timestamp } = this.client.head();
+    const payload = this.#version.isKnownSecond() && DATED.has(type) ? { ...given, asOf: timestamp } : given;
     if (this.#open.height !== height) this.#open = { height, submissions: new Map() };
     const { submissions } = this.#open;
     const asked = JSON.stringify([type, payload]);

@@ -2,11 +2,23 @@
 import type { ChainClient } from '../../chain/client/types.js';
 import { governanceKeys, type ProtocolRecord } from '../../chain/governanceTypes.js';
 
+const ASKED_EVERY_MS = 60_000;
+
 export class LedgerVersion {
   /** Versions only rise. */
   #isSecond = false;
+  #askedAt = -Infinity;
 
   constructor(private readonly client: Pick<ChainClient, 'getState'>) {}
+
+  /** Without waiting for validators, who may be away: while it is not, they are asked for the next time. */
+  isKnownSecond(): boolean {
+    if (!this.#isSecond && performance.now() - this.#askedAt >= ASKED_EVERY_MS) {
+      this.#askedAt = performance.now();
+      this.isSecond().catch(() => undefined);
+    }
+    return this.#isSecond;
+  }
 
   async isSecond(): Promise<boolean> {
     if (this.#isSecond) return true;

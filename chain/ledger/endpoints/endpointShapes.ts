@@ -1,7 +1,7 @@
 // The exact shape of what is said of service endpoints.
 import { array, hex, integer, literal, pattern, text, type Shape } from '../../../receipts/shape.js';
 import type { EndpointHealth, EndpointPayloads } from '../../endpointTypes.js';
-import { objectName, shapeOf } from '../shapes.js';
+import { asOf, objectName, shapeOf } from '../shapes.js';
 
 const MAX_LATENCY_MICROS = 60_000_000;
 const serviceId = pattern(/^[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?\/[a-z0-9](?:[a-z0-9.-]{0,251}[a-z0-9])?$/, 'a service as namespace/name');
@@ -22,5 +22,5 @@ export const endpointShapes: { [T in keyof EndpointPayloads]: Shape<EndpointPayl
       1,
       256,
     ),
-  }),
+  }, { asOf }),
 };

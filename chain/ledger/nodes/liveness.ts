@@ -54,6 +54,7 @@ function beat({ payload: { nodes }, body: { sender }, state, block }: Operation<
 function lose({ payload: { name, reason, asOf }, body: { sender }, roles, state, block }: Operation<'node.lost'>): Effect {
   const node = mustKnow(state, name);
   if (node.lost !== undefined) return applied('Unchanged', `node ${name} is lost already: ${node.lost}`);
+  // Unlike other dated words, it grows old in a halt, too: the node's beats may come only in the next block.
   const ageMs = block.timestamp - (asOf ?? block.timestamp);
   if (ageMs > block.genesis.consensus.blockTimeMs + NODE_SILENT_MS) throw new Refusal('Stale', `that node ${name} is lost was said ${ageMs} ms ago, and it may be back; say it again if it is not`);
   const own = node.operator === sender;

@@ -11,7 +11,6 @@ const isNew: { readonly [T in TransactionType]?: (payload: Payloads[T]) => boole
   'admission.verdict': ({ facts: { pod } }) => pod?.gated !== undefined || (pod?.constraints?.spread ?? []).some((term) => (term.nodeAffinityPolicy ?? term.nodeTaintsPolicy) !== undefined),
   'agreement.deploy': ({ spec: { terms } }) => (terms.policyHashes ?? terms.name ?? terms.chainId) !== undefined,
   'node.commit': ({ extended = {} }) => Object.keys(extended).length > DEVICES_OF_VERSION_1,
-  'node.lost': ({ asOf }) => asOf !== undefined,
   'node.report': ({ allocatable, others }) => others !== undefined || allocatable?.extended !== undefined,
   'participation.report': ({ certificates }) => certificates.some(({ header }) => header === undefined),
   'placement.request': ({ volumes }) => volumes !== undefined,
@@ -26,7 +25,8 @@ const isNew: { readonly [T in TransactionType]?: (payload: Payloads[T]) => boole
   'evidence.proposal': () => true,
 };
 
-const isOfVersion2 = ({ type, payload }: Pick<TransactionBody, 'type' | 'payload'>): boolean => (isNew[type] as ((payload: unknown) => boolean) | undefined)?.(payload) ?? false;
+const isOfVersion2 = ({ type, payload }: Pick<TransactionBody, 'type' | 'payload'>): boolean =>
+  'asOf' in payload || ((isNew[type] as ((payload: unknown) => boolean) | undefined)?.(payload) ?? false);
 
 /** Blocks that hold one all the same stay valid: chains that were made before this was asked do. */
 export function prematurity(state: Pick<StateReader, 'get'>, height: number, body: TransactionBody): LedgerError | undefined {
