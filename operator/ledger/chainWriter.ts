@@ -3,6 +3,7 @@ import { ChainError } from '../../chain/client/chainError.js';
 import type { ChainClient, FinalisedResult, Submission, SubmitOptions } from '../../chain/client/types.js';
 import { DATED, type Payloads, type TransactionType } from '../../chain/types.js';
 import { describeError } from '../../kube/describeError.js';
+import { protocolOf } from '../../policy/types.js';
 import type { OperatorMetrics } from '../runtime/metrics.js';
 import { LedgerVersion } from './ledgerVersion.js';
 
@@ -45,7 +46,9 @@ export class ChainWriter {
   /** While the chain stands still, who asks the same again waits for the same transaction: else it would have thousands of each to execute after a night. What was done is told each time. */
   async #ask<T extends TransactionType>(type: T, given: Payloads[T], options?: SubmitOptions): Promise<FinalisedResult> {
     const { height, timestamp } = this.client.head();
-    const payload = this.#version.isKnownSecond() && DATED.has(type) ? { ...given, asOf: timestamp } : given;
+    // The policies have the version of their last change.
+    const isSecond = protocolOf(this.client.policySet()) >= 2 || this.#version.isKnownSecond();
+    const payload = isSecond && DATED.has(type) ? { ...given, asOf: timestamp } : given;
     if (this.#open.height !== height) this.#open = { height, submissions: new Map() };
     const { submissions } = this.#open;
     const asked = JSON.stringify([type, payload]);

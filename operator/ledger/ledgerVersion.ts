@@ -15,7 +15,7 @@ export class LedgerVersion {
   isKnownSecond(): boolean {
     if (!this.#isSecond && performance.now() - this.#askedAt >= ASKED_EVERY_MS) {
       this.#askedAt = performance.now();
-      this.isSecond().catch(() => undefined);
+      this.isSecond().catch(() => (this.#askedAt = -Infinity));
     }
     return this.#isSecond;
   }

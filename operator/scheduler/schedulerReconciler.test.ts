@@ -31,6 +31,13 @@ it('leaves no receipts without end', async () => {
   expect(waiting.size).toBe(0);
 });
 
+it('asks again soon where its request was stale, which no change in the cluster mends', async () => {
+  const pod = { metadata: { name: 'p', namespace: 'free', uid: 'u' }, spec: { containers: [] } };
+  const send = async () => ({ outcome: 'refused', code: 'Stale', reason: 'send it anew' });
+  const sources = { isEnforced: () => true, pod: () => pod, chain: { send }, metrics: createMetrics(), waiting: new WaitingPods({ addAfter: () => undefined }, () => 0), lost: () => undefined };
+  await expect(new SchedulerReconciler(sources as unknown as SchedulerSources).reconcile('u')).rejects.toMatchObject({ code: 'Stale' });
+});
+
 it('a pod that went before its verdict was in a block is released when that is', async () => {
   const send = vi.fn(async () => ({ outcome: 'applied', transactionId: 't' }));
   const ledger: { value?: object } = {};

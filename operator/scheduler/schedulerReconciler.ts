@@ -294,7 +294,7 @@ export class SchedulerReconciler implements Reconciler {
     const { code, reason, transactionId, height } = result;
     this.#claimUsers.giveUp(pod);
     if (code === 'AlreadyEnded' && (memory.decision = await this.#readDecision(pod.metadata.uid, height))) return this.#follow(pod, memory);
-    if (code === NOT_ADMITTED && (memory.tooEarly += 1) <= TOO_EARLY_AT_MOST) throw new SchedulingError(code, reason);
+    if (code === 'Stale' || (code === NOT_ADMITTED && (memory.tooEarly += 1) <= TOO_EARLY_AT_MOST)) throw new SchedulingError(code, reason);
     // Whatever changes in the cluster, it brings no verdict: any pod may name this scheduler, and each question would leave another receipt.
     const { preemption, triedAt = height } = await this.#detailsOf(pod, result);
     if (code !== NOT_ADMITTED) this.sources.waiting.add(pod.metadata.uid, triedAt, { needsOthers: needsOthers(pod), priority: (pod as PodLike).spec?.priority ?? 0 });

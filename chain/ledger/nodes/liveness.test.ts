@@ -40,6 +40,12 @@ describe('node.lost', () => {
     expect(chain.run('node-operator', 'node.lost', { name: 'eu-1', reason: '', asOf }, time)).toMatchObject({ code });
     expect(node('eu-1').lost !== undefined).toBe(code === 'Lost');
   });
+  it('follows from silence also where each block takes longer than that', () => {
+    beat('eu-1');
+    chain.commit([], chain.nextTime + 20_000);
+    const { timestamp: asOf } = chain.header;
+    expect(chain.run('operator', 'node.lost', { name: 'eu-1', reason: '', asOf }, asOf + 20_000)).toMatchObject({ code: 'Lost' });
+  });
   it.each([
     [1, 'Lost'],
     [2, 'NotPermitted'],

@@ -54,10 +54,10 @@ function beat({ payload: { nodes }, body: { sender }, state, block }: Operation<
 function lose({ payload: { name, reason, asOf }, body: { sender }, roles, state, block }: Operation<'node.lost'>): Effect {
   const node = mustKnow(state, name);
   if (node.lost !== undefined) return applied('Unchanged', `node ${name} is lost already: ${node.lost}`);
-  // Unlike other dated words, it grows old in a halt, too: the node's beats may come only in the next block.
-  const ageMs = block.timestamp - (asOf ?? block.timestamp);
-  if (ageMs > block.genesis.consensus.blockTimeMs + NODE_SILENT_MS) throw new Refusal('Stale', `that node ${name} is lost was said ${ageMs} ms ago, and it may be back; say it again if it is not`);
   const own = node.operator === sender;
+  // The owner's word is held against no beat, so it grows old sooner than others, and in a halt too.
+  const ageMs = block.timestamp - (asOf ?? block.timestamp);
+  if (own && ageMs > block.genesis.consensus.blockTimeMs + NODE_SILENT_MS) throw new Refusal('Stale', `that node ${name} is lost was said ${ageMs} ms ago, and it may be back; say it again if it is not`);
   // Its agent may be away for a moment. Pods are removed from a lost node, so who says it has to see whether the node is there.
   if (!own && !roles.includes('operator') && protocolAt(state, block.height) >= 2)
     throw new Refusal('NotPermitted', `node ${name}: that it is lost is for its owner to say, or for an account with the role operator`);
