@@ -50,4 +50,4 @@ export const reason = text(0, 1024);
 export const roles = array(literal('operator', 'webhook', 'node-operator', 'party', 'validator', 'identity'), 0, 6);
 
 /** Of chain/dated.ts. */
-export const asOf = integer(0, Number.MAX_SAFE_INTEGER);
+export const asOf = integer();
