@@ -1,10 +1,6 @@
 // Four validator processes whose rounds last longer than the test: the chain passes the turns of one that was killed only if nobody waits for it.
-import { writeFileSync } from 'node:fs';
 import { expect, it, onTestFinished } from 'vitest';
-import { generateEd25519 } from '../../crypto/ed25519.js';
-import { signGenesis } from '../ledger/genesis.js';
 import type { FinalisedBlock } from '../types.js';
-import { homeFiles } from './config.js';
 import { ProcessSet, until } from './testing/processSet.js';
 
 const ROUND_MS = 600_000;
@@ -12,10 +8,7 @@ const ROUND_MS = 600_000;
 it('waits for no proposer whose link is lost, and lets it propose again when it is back', async () => {
   const set = await ProcessSet.create(4, '--block-time', '500ms');
   onTestFinished(() => set.destroy());
-  const { publicKey, privateKey } = generateEd25519();
-  const consensus = { ...set.genesis.consensus, baseTimeoutMs: ROUND_MS, maxTimeoutMs: ROUND_MS };
-  const genesis = signGenesis({ ...set.genesis, consensus, creator: { publicKey, signature: '' } }, privateKey);
-  for (const index of set.all) writeFileSync(homeFiles(set.home(index)).genesis, JSON.stringify(genesis));
+  set.decideBy({ baseTimeoutMs: ROUND_MS, maxTimeoutMs: ROUND_MS });
   set.start(...set.all);
   await until('all to be linked', async () => (await Promise.all(set.all.map((index) => set.status(index)))).every(({ peersConnected, height }) => peersConnected === 3 && height > 1));
 

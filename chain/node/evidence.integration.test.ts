@@ -1,6 +1,5 @@
 // A validator that contradicts itself, seen by three real ones: two messages at one height become a transaction and cost it 5 % of its stake, a flood of them half of it and its place.
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { readFileSync } from 'node:fs';
 import { randomBytes } from 'node:crypto';
 import { signEd25519 } from '../../crypto/ed25519.js';
 import { toHex } from '../../crypto/encoding.js';
@@ -9,8 +8,8 @@ import { signingInput } from '../consensus/signing.js';
 import type { Payload } from '../consensus/types.js';
 import type { EvidenceRecord, ProofRecord } from '../evidenceTypes.js';
 import { stateKeys, type AccountRecord } from '../types.js';
-import { homeFiles, type NodeFile } from './config.js';
-import { PeerMesh } from './links/peerMesh.js';
+import { homeFiles } from './config.js';
+import type { PeerMesh } from './links/peerMesh.js';
 import { encodePeerMessage } from './peerMessages.js';
 import { bpci, ProcessSet, until } from './testing/processSet.js';
 import { loadValidatorKeys } from '../client/keyFile.js';
@@ -29,12 +28,9 @@ afterAll(async () => {
 });
 
 it('is reported by those who saw it, recorded once, and slashed; the chain goes on', async () => {
-  const files = homeFiles(set.home(OFFENDER));
-  const keys = loadValidatorKeys(files.key);
-  const { peer } = JSON.parse(readFileSync(files.config, 'utf8')) as NodeFile;
-  const members = set.genesis.validatorSet.validators.map((validator, index) => (index === OFFENDER ? undefined : { validator, address: undefined, dial: false }));
+  const keys = loadValidatorKeys(homeFiles(set.home(OFFENDER)).key);
   const linked = new Set<number>();
-  mesh = new PeerMesh({ chainId: 'test-net', keys, listen: peer, members }, { connected: (index) => linked.add(index), disconnected: () => undefined, message: () => undefined, refused: () => undefined, unreached: () => undefined, keyUsedElsewhere: () => undefined });
+  mesh = set.meshOfLast({ connected: (index) => linked.add(index) });
   await mesh.start();
   await until('links to all three', async () => linked.size === 3);
 

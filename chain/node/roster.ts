@@ -1,5 +1,6 @@
 // Who may link with this node, and which of them it dials: the members of the validator sets past, present and to come (ADR 6).
 import type { Validator, ValidatorSet } from '../../receipts/types.js';
+import { proposerOf } from '../consensus/consensusState.js';
 import { portOf } from '../ledger/validators/changedSet.js';
 import type { ValidatorSetRecord } from '../types.js';
 import type { Address } from './config.js';
@@ -76,6 +77,12 @@ export class Roster {
   /** Numbers of the set's members without this node. */
   others({ validators }: ValidatorSet): number[] {
     return validators.filter((validator) => keyOf(validator) !== this.selfKey).map((validator) => this.numberOf(keyOf(validator))!);
+  }
+
+  /** Number of who proposes first at a height that the set decides; undefined when that is this node. */
+  otherProposer(set: ValidatorSet, height: number): number | undefined {
+    const number = this.numberIn(set, proposerOf(height, 0, set.validators.length));
+    return number === this.numberOf(this.selfKey) ? undefined : number;
   }
 
   /** One that comes again keeps its number, and may have another name and BLS key. */

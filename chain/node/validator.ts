@@ -8,7 +8,6 @@ import { sodium } from '../../crypto/sodium.js';
 import { MAX_VALIDATORS } from '../../receipts/chainShapes.js';
 import { faulty } from '../../receipts/quorum.js';
 import type { ValidatorSet } from '../../receipts/types.js';
-import { proposerOf } from '../consensus/consensusState.js';
 import type { VoteRecord } from '../consensus/types.js';
 import type { Block } from '../types.js';
 import { ApiError } from './api/apiError.js';
@@ -58,6 +57,8 @@ import { Withholding } from './withholding.js';
 const WATCH_EVERY_MS = 1_000;
 /** Without a block for so long, the height is told again and again. */
 const QUIET_MS = 3_000;
+/** Blocks. Version 0.1.0 knows a height only when told: to it the others would seem to fall behind, and the rollout that asks it would wait. */
+const TOLD_EVERY = 32;
 /** The core's names for links: no index of any set, for those move when the set changes. */
 const FIRST_LINK = MAX_VALIDATORS;
 
@@ -282,7 +283,7 @@ export class Validator {
       send: (to, message) => void this.#mesh.send(to, 'blocks', message),
     }, genesis.consensus);
     this.#gossip = new Gossip({
-      proposers: () => [1, 2].flatMap((ahead) => this.#proposer(this.#chain.height + ahead) ?? []),
+      proposers: () => [this.#chain.height + 1, this.#chain.height + 2].flatMap((height) => this.#roster.otherProposer(this.#chain.setAt(height).set, height) ?? []),
       others: () => this.#roster.others(this.#set),
       waiting: (id) => this.#pool.get(id),
       isKnown: (id) => this.#pool.get(id) !== undefined || this.#chain.isKnown(id),
@@ -321,13 +322,6 @@ export class Validator {
   /** That decides the next block. */
   get #set(): ValidatorSet {
     return this.#chain.setAt(this.#chain.height + 1).set;
-  }
-
-  /** Number of another validator that proposes first at a height. */
-  #proposer(height: number): number | undefined {
-    const { set } = this.#chain.setAt(height);
-    const number = this.#roster.numberIn(set, proposerOf(height, 0, set.validators.length));
-    return number === this.#roster.numberOf(this.config.keys.ed25519.publicKey) ? undefined : number;
   }
 
   /** After each block: who may link, and who is no member any more, follows from the sets. */
@@ -384,6 +378,7 @@ export class Validator {
     this.#reports.committed(executed, isPast);
     const cosignature = !this.#chain.isBeforeTrustedSet && this.#cosigner.committed(block.header, this.#chain.setAt(height).set, execution.statements);
     if (cosignature) this.#mesh.broadcast('bulk', encodePeerMessage('cosignature', cosignature));
+    if (height % TOLD_EVERY === 0) this.#tellHeight();
     this.#progress = new Moment();
     this.#followSets();
     this.#snapshots.committed(isPast);
@@ -412,9 +407,13 @@ export class Validator {
     const quietIn = QUIET_MS - this.#progress.agoMs;
     this.#watch = setTimeout(() => this.#look(), Math.min(QUIET_MS, Math.max(WATCH_EVERY_MS, quietIn)));
     if (quietIn > 0) return;
-    this.#mesh.broadcast('bulk', encodePeerMessage('status', { height: this.#chain.height }));
+    this.#tellHeight();
     const { halted } = this.status();
     if (halted) this.#condition.halted(halted);
+  }
+
+  #tellHeight(): void {
+    this.#mesh.broadcast('bulk', encodePeerMessage('status', { height: this.#chain.height }));
   }
 
   status(): NodeStatus {

@@ -2,10 +2,12 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { stringify } from 'yaml';
+import { reasonOf } from '../../api/reasonOf.js';
 import { ensureBinaries } from '../cluster/build/ensureBinaries.js';
 import { programEnvironment, providerContext } from '../cluster/config.js';
 import type { Cluster } from '../cluster/provider.js';
 import { runCommand, tryCommand, type CommandOptions } from '../cluster/shell/runCommand.js';
+import { kubectlFor } from '../stack/kubectl.js';
 import { checkout } from '../stack/layout.js';
 
 export const NAMESPACE = 'enc-system';
@@ -42,7 +44,19 @@ export class Chart {
   /** To this chart. With `wait`, as `helm upgrade --wait`: resolves when every new pod is ready. */
   async upgrade(change: Record<string, unknown> = {}, { wait = true } = {}): Promise<void> {
     this.#values = { ...this.#values, ...change };
-    await this.#run(['upgrade', RELEASE, PRESENT, '-f', this.#file(), '--timeout', WITHIN, ...(wait ? ['--wait'] : [])]);
+    try {
+      await this.#run(['upgrade', RELEASE, PRESENT, '-f', this.#file(), '--timeout', WITHIN, ...(wait ? ['--wait'] : [])]);
+    } catch (error) {
+      throw new Error(`${reasonOf(error)}\n${await this.#awaited()}`, { cause: error });
+    }
+  }
+
+  /** After a timeout helm does not say for what: the rollout's last words, and the pods that are not ready. */
+  async #awaited(): Promise<string> {
+    const kubectl = kubectlFor(this.cluster.kubeconfig, this.cluster.binDir);
+    const log = await kubectl(['logs', `job/${RELEASE}-rollout`, '-n', NAMESPACE, '--tail=2']);
+    const pods = await kubectl(['get', 'pods', '-n', NAMESPACE, '--no-headers', '--field-selector=status.phase!=Succeeded']);
+    return [log.stdout.trim(), ...pods.stdout.split('\n').filter((line) => / 0\/\d+ |Terminating/.test(line))].join('\n');
   }
 
   /** Everything that it and its pods said. Rejects with that when a pod failed. */

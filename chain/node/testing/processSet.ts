@@ -4,8 +4,13 @@ import { closeSync, existsSync, mkdtempSync, openSync, readFileSync, rmSync, wri
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { generateEd25519 } from '../../../crypto/ed25519.js';
+import { loadValidatorKeys } from '../../client/keyFile.js';
+import { signGenesis } from '../../ledger/genesis.js';
 import type { Genesis } from '../../types.js';
 import type { NodeStatus } from '../api/context.js';
+import { homeFiles, type NodeFile } from '../config.js';
+import { PeerMesh, type MeshHandlers } from '../links/peerMesh.js';
 import { chartEnvironment } from './config.js';
 import { freePorts } from './freePorts.js';
 
@@ -60,6 +65,23 @@ export class ProcessSet {
     if (made.code !== 0) throw new Error(`bpci validators candidate: ${made.stderr}`);
     this.#ports.push(api, metrics, peer);
     return { index, file };
+  }
+
+  /** Before the start: gives the validators a genesis with what `bpci init` has no flag for. */
+  decideBy(consensus: Partial<Genesis['consensus']>): void {
+    const { publicKey, privateKey } = generateEd25519();
+    const genesis = signGenesis({ ...this.genesis, consensus: { ...this.genesis.consensus, ...consensus }, creator: { publicKey, signature: '' } }, privateKey);
+    for (const index of this.all) writeFileSync(homeFiles(this.home(index)).genesis, JSON.stringify(genesis));
+  }
+
+  /** Links for a test that stands in for the last validator, which all others dial; not started. */
+  meshOfLast(handlers: Partial<MeshHandlers>): PeerMesh {
+    const files = homeFiles(this.home(this.size - 1));
+    const { peer } = JSON.parse(readFileSync(files.config, 'utf8')) as NodeFile;
+    const members = this.genesis.validatorSet.validators.slice(0, -1).map((validator) => ({ validator, address: undefined, dial: false }));
+    const ignore = () => undefined;
+    const unheard = { connected: ignore, disconnected: ignore, message: ignore, refused: ignore, unreached: ignore, keyUsedElsewhere: ignore };
+    return new PeerMesh({ chainId: 'test-net', keys: loadValidatorKeys(files.key), listen: peer, members }, { ...unheard, ...handlers });
   }
 
   get genesis(): Genesis {
