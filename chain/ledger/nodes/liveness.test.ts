@@ -46,6 +46,15 @@ describe('node.lost', () => {
     const { timestamp: asOf } = chain.header;
     expect(chain.run('operator', 'node.lost', { name: 'eu-1', reason: '', asOf }, asOf + 20_000)).toMatchObject({ code: 'Lost' });
   });
+  it('does not follow from a stall that came after it was said, and after the node was back', () => {
+    beat('eu-1');
+    chain.commit([], chain.nextTime + NODE_SILENT_MS);
+    const { timestamp: asOf } = chain.header;
+    beat('eu-1');
+    chain.commit([], chain.nextTime + 20_000);
+    expect(chain.run('operator', 'node.lost', { name: 'eu-1', reason: '', asOf })).toMatchObject({ code: 'NotSilent', reason: expect.stringContaining('heard 0 ms ago') as string });
+    expect(node('eu-1').lost).toBeUndefined();
+  });
   it.each([
     [1, 'Lost'],
     [2, 'NotPermitted'],

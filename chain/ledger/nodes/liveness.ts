@@ -47,6 +47,9 @@ function beat({ payload: { nodes }, body: { sender }, state, block }: Operation<
   return applied('Heard', `${nodes.length} nodes are there${back}`, returned.length === 0 ? undefined : { returned });
 }
 
+/** Ms; not beyond what the sender had seen, or a later stall would be taken for the silence of a node that was back. */
+const silenceSince = (last: number, { previousTimestamp }: BlockContext, asOf = Infinity): number => Math.min(previousTimestamp, Math.max(last, asOf)) - last;
+
 /**
  * The owner may give its node up at any time; others only when its beats have ended, as of the block before this one, so that the first
  * block after the chain stood still holds the beats that waited for it. A node that never beat is judged by its reports alone.
@@ -62,7 +65,7 @@ function lose({ payload: { name, reason, asOf }, body: { sender }, roles, state,
   if (!own && !roles.includes('operator') && protocolAt(state, block.height) >= 2)
     throw new Refusal('NotPermitted', `node ${name}: that it is lost is for its owner to say, or for an account with the role operator`);
   const last = state.read<BeatRecord>(stateKeys.beat(name))?.time;
-  const silentMs = last === undefined ? 0 : block.previousTimestamp - last;
+  const silentMs = last === undefined ? 0 : silenceSince(last, block, asOf);
   if (!own && silentMs <= NODE_SILENT_MS)
     throw new Refusal(
       'NotSilent',
