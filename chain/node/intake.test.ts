@@ -10,19 +10,20 @@ import { ChainState } from './chainState.js';
 import { testValidators } from '../../receipts/testing/testValidators.js';
 import { verifyAcknowledgement } from '../client/acknowledgement.js';
 import { acknowledgementMessage } from '../signedMessages.js';
+import type { Genesis } from '../types.js';
 import { Intake } from './intake.js';
 import { Mempool, MEMPOOL_LIMITS, type MempoolLimits } from './mempool.js';
 import { MempoolLog } from './storage/mempoolLog.js';
 import { faultyDisk } from './testing/faultyDisk.js';
 import { temporaryDirectory } from './testing/temporaryDirectory.js';
-import { testCertificate, testChain, testReport, testTransaction } from './testing/testChain.js';
+import { meteredChain, testCertificate, testChain, testReport, testTransaction } from './testing/testChain.js';
 import { TURN_MS } from './turnMs.js';
 
 const network = testChain(1);
 
-async function start({ limits = MEMPOOL_LIMITS, failAt = Infinity, directory = temporaryDirectory() }: { limits?: MempoolLimits; failAt?: number; directory?: string } = {}) {
+async function start({ limits = MEMPOOL_LIMITS, failAt = Infinity, directory = temporaryDirectory(), genesis = network.genesis }: { limits?: MempoolLimits; failAt?: number; directory?: string; genesis?: Genesis } = {}) {
   mkdirSync(path.join(directory, 'blocks'), { recursive: true });
-  const chain = await ChainState.open(path.join(directory, 'blocks'), network.genesis);
+  const chain = await ChainState.open(path.join(directory, 'blocks'), genesis);
   const { log, found } = await MempoolLog.open(path.join(directory, 'mempool.log'), { disk: faultyDisk(failAt) });
   const pool = new Mempool(limits);
   const accepted: string[] = [];
@@ -36,6 +37,17 @@ async function start({ limits = MEMPOOL_LIMITS, failAt = Infinity, directory = t
 const ids = (answer: { acknowledgements: { transactionId: string }[] }) => answer.acknowledgements.map(({ transactionId }) => transactionId);
 
 describe('Intake', () => {
+  it.each([
+    [1, false],
+    [2, true],
+  ])('lets a heartbeat wait for the next block only where no validator of 0.1.0 can take part: protocol version %i, %s', async (protocol, waits) => {
+    const metered = meteredChain(1, protocol);
+    const { intake, pool, stop } = await start({ genesis: metered.genesis });
+    await intake.submit([testTransaction(metered, 'node.heartbeat', { participant: 'node/eu-1' })]);
+    expect([...pool.all()]).toMatchObject([{ unhurried: waits, patient: waits }]);
+    await stop();
+  });
+
   it('lets others work while it reads a request that is slow to read, and answers all of it in order', async () => {
     const { intake, stop } = await start();
     let now = 0;

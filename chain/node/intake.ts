@@ -12,6 +12,7 @@ import { acknowledgementMessage, acknowledgementsMessage } from '../signedMessag
 import { isPatient, isUnhurried, podLetIn, podPlaced } from '../patience.js';
 import { checkTransaction } from '../ledger/checkTransaction.js';
 import { LedgerError } from '../ledger/ledgerError.js';
+import { protocolAt } from '../ledger/protocol/protocol.js';
 import { recordAt } from '../ledger/state.js';
 import { idOfText, parseTransaction } from '../ledger/transaction.js';
 import type { ReadTransaction } from '../ledger/transactionReader.js';
@@ -180,7 +181,8 @@ export class Intake {
 
   #entry({ id, raw, leaf, transaction: { body } }: ReadTransaction, own: boolean, durable: Promise<void>): Waiting {
     const { type, payload, sender, validUntil } = body;
-    const unhurried = isUnhurried(type);
+    // A validator of 0.1.0 expects a block for everything, and would have left the round when that comes: it would lose its share of the seals.
+    const unhurried = isUnhurried(type) && protocolAt(this.chain.state, this.chain.height + 1) >= 2;
     const [letsIn, places] = [podLetIn(type, payload), podPlaced(type, payload)];
     return { id, raw, leaf: toHex(leaf), sender, isStranger: this.#isStranger(sender), validUntil, patient: unhurried || isPatient(type, payload), unhurried, letsIn, places, since: performance.now(), bytes: Buffer.byteLength(raw), own, durable };
   }

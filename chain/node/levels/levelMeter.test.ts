@@ -17,7 +17,7 @@ import { LevelMeter, PROBE_MS, SHOWING_RECEIPTS } from './levelMeter.js';
 import { ReceiptChallenges } from './receiptChallenges.js';
 import { NO_RECEIPT } from './receiptProbe.js';
 
-const network = meteredChain(4);
+const network = meteredChain(4, 2);
 const HOUR = 3_600_000;
 /** Each measures the others with its own blocks: so many are believed, and the first ones propose in turn. */
 const PROPOSERS = 2;
@@ -212,6 +212,13 @@ it.each<[what: string, slow: Slow, ms: number | undefined]>([
   await block(HOUR);
   expect(statements()).toEqual(ms === undefined ? [] : byOthers('retrieval_time', ms));
 });
+it('under protocol version 1 nobody is asked for a receipt: a validator of 0.1.0 answers no such question', async () => {
+  const { block, sent, asked } = await setUp({ answer: (by) => (by === 3 ? null : 5) }, meteredChain(4, 1).genesis);
+  for (let i = 0; i < 21; i++) await block(60_000);
+  await block(HOUR);
+  expect([asked, sent]).toEqual([[], []]);
+});
+
 const good = (by: number) => {
   const { header, store } = chain;
   const leaf = header.logSize - 1 - (Number.parseInt(header.previousHash.slice(0, 12), 16) % Math.min(64, header.logSize));

@@ -9,6 +9,7 @@ import type { ReceiptBundle } from '../../../receipts/types.js';
 import { STATED_LEVELS, type StatedLevel } from '../../courtTypes.js';
 import { LIMITS } from '../../ledger/court/levelStatements.js';
 import { agreedParameters } from '../../ledger/parameters/parameters.js';
+import { protocolAt } from '../../ledger/protocol/protocol.js';
 import { HOUR_MS } from '../../ledger/rewards/participants.js';
 import { Overlay } from '../../ledger/state.js';
 import { stateKeys } from '../../types.js';
@@ -116,6 +117,8 @@ export class LevelMeter {
   #ask(height: number, time: number): void {
     if (time - this.#probedAt < PROBE_MS) return;
     this.#probedAt = time;
+    // A validator of 0.1.0 does not know the question, and would be fined for its silence.
+    if (protocolAt(this.chain.state, height + 1) < 2) return;
     try {
       const question = this.#question();
       if (!question) return;
