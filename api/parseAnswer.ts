@@ -48,11 +48,14 @@ function costOf(text: string, most: number): number {
   return longNames * characters;
 }
 
-/** As it is written, up to its closing quote. */
+/** As it is written, up to its closing quote: the first after an even number of backslashes. */
 function lengthOfText(text: string, from: number): number {
-  let at = from;
-  while (at < text.length && text.charCodeAt(at) !== QUOTE) at += text.charCodeAt(at) === BACKSLASH ? 2 : 1;
-  return at - from;
+  for (let quote = text.indexOf('"', from); quote >= 0; quote = text.indexOf('"', quote + 1)) {
+    let backslashes = 0;
+    while (text.charCodeAt(quote - 1 - backslashes) === BACKSLASH) backslashes++;
+    if (backslashes % 2 === 0) return quote - from;
+  }
+  return text.length - from;
 }
 
 /** The API server writes < as \u003c: by their written length, the names in a pod that was let in could keep every change of it from being read. */
