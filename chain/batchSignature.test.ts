@@ -3,6 +3,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { fromHex, toHex } from '../crypto/encoding.js';
 import { sha256Hex } from '../crypto/hash.js';
+import { rootFromInclusion } from '../receipts/merkle/inclusionProof.js';
 import { leafHash, merkleRoot } from '../receipts/merkle/treeHash.js';
 import { faultOf } from '../receipts/shape.js';
 import { batchPlaceShape, batchRoot, makeBatch, MAX_BATCH } from './batchSignature.js';
@@ -38,6 +39,18 @@ describe('a batch', () => {
         }
         expect(leads(sha256Hex('other'), place)).toBe(false);
         expect(toHex(transactionsMessage(count, root))).not.toBe(toHex(transactionsMessage(count + 1, root)));
+      }),
+    );
+  });
+
+  it('leads where RFC 9162 does from any place, true or not, whatever was asked before', () => {
+    // Few hashes, so that what was remembered often fits in part.
+    const hash = fc.constantFrom(...idsOf(2));
+    const asked = fc.record({ id: hash, index: fc.nat(17), size: fc.integer({ min: 2, max: 17 }), hashes: fc.array(hash, { minLength: 1, maxLength: 5 }) });
+    fc.assert(
+      fc.property(fc.array(asked, { minLength: 50 }), (all) => {
+        for (const { id, index, size, hashes } of all)
+          expect(batchRoot(id, { index, size, path: hashes.join('') })).toEqual(rootFromInclusion(leafHash(fromHex(id)), index, size, hashes.map((one) => fromHex(one))));
       }),
     );
   });

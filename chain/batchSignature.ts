@@ -1,6 +1,5 @@
 // One signature over many things of one signer: over the RFC 9162 root of their ids; each carries its way to the root and stands for itself.
 import { fromHex, isHex, toHex } from '../crypto/encoding.js';
-import { rootFromInclusion } from '../receipts/merkle/inclusionProof.js';
 import { HASH_BYTES, leafHash, nodeHash } from '../receipts/merkle/treeHash.js';
 import { integer, object, pattern, type Shape } from '../receipts/shape.js';
 
@@ -28,11 +27,29 @@ export const batchPlaceShape: Shape<BatchPlace> = object({
   path: pattern({ test: isPath }, `1 to ${DEEPEST} hashes as lower-case hex`),
 });
 
-/** The root that an id's place leads to; undefined when the place fits no batch of that size. `id` = 32 bytes as hex. */
+/** The root that an id's place leads to; undefined when the place fits no batch of that size. `id` = 32 bytes as hex; the place has its shape. */
 export function batchRoot(id: string, { index, size, path }: BatchPlace): Uint8Array | undefined {
-  const bytes = fromHex(path);
-  const hashes = Array.from({ length: bytes.length / HASH_BYTES }, (_, i) => bytes.subarray(i * HASH_BYTES, (i + 1) * HASH_BYTES));
-  return rootFromInclusion(leafHash(fromHex(id, HASH_BYTES)), index, size, hashes);
+  if (index >= size) return undefined;
+  let hash = toHex(leafHash(fromHex(id, HASH_BYTES)));
+  let used = 0;
+  for (let height = 0, at = index, last = size - 1; last > 0; height++, at >>= 1, last >>= 1) {
+    if ((at ^ 1) > last) continue;
+    if (used === path.length) return undefined;
+    const sibling = path.slice(used, (used += HASH_DIGITS));
+    hash = at % 2 === 0 ? parentOf(hash, sibling, height) : parentOf(sibling, hash, height);
+  }
+  return used === path.length ? fromHex(hash) : undefined;
+}
+
+/** The last of each height, hex. Those of a batch come one after the other, and neighbours share most of their way: so each node is hashed once. */
+const lastNodes: { left: string; right: string; hash: string }[] = [];
+
+function parentOf(left: string, right: string, height: number): string {
+  const known = lastNodes[height];
+  if (known?.left === left && known.right === right) return known.hash;
+  const hash = toHex(nodeHash(fromHex(left, HASH_BYTES), fromHex(right, HASH_BYTES)));
+  lastNodes[height] = { left, right, hash };
+  return hash;
 }
 
 /** Root and places of 2 to MAX_BATCH ids, in their order. */
