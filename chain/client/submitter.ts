@@ -17,7 +17,7 @@ import type { AccountKey } from './keyFile.js';
 import { withTimeout, type PendingResults } from './pendingResults.js';
 import { mayYetAgree, PASSING, reasonOfMost } from './refusals.js';
 import type { Timing } from './timing.js';
-import { TransactionSender, type SubmissionOutcome } from './transactionSender.js';
+import { outgoing, TransactionSender, type Outgoing, type SubmissionOutcome } from './transactionSender.js';
 import type { Submission, SubmitOptions } from './types.js';
 
 /** Some below the most that is allowed, for a validator may be some blocks behind. */
@@ -82,7 +82,7 @@ export class Submitter {
     if (!patient) result.then(over, over);
     try {
       const members = this.validators.pool.ordered(performance.now()).map((endpoint) => this.#senders.get(endpoint)!);
-      const acknowledgements = await this.#collect(type, { id, raw }, { members, needed, faulty: this.validators.faulty, patient, timeoutMs, othersWithinMs: isFollowed(type, payload) ? this.#soonMs() : this.timing.laterMs });
+      const acknowledgements = await this.#collect(type, outgoing(id, raw), { members, needed, faulty: this.validators.faulty, patient, timeoutMs, othersWithinMs: isFollowed(type, payload) ? this.#soonMs() : this.timing.laterMs });
       return { receiptId: id, operationId, acknowledgements, finalised: (ms = this.timing.finalityMs) => withTimeout(result, id, ms) };
     } catch (error) {
       this.results.drop(id);
@@ -98,7 +98,7 @@ export class Submitter {
     const needed = this.validators.enough;
     // In requests of its own: it may be a stranger's, made to spoil the answer about others.
     const members = this.validators.pool.endpoints.map((endpoint) => ({ endpoint, sender: new TransactionSender(endpoint, this.timing) }));
-    return this.#collect(type, { id: idOfSent(raw), raw }, { members, needed, faulty: needed - 1, patient: false, timeoutMs: this.timing.callMs, othersWithinMs: 0 });
+    return this.#collect(type, outgoing(idOfSent(raw), raw), { members, needed, faulty: needed - 1, patient: false, timeoutMs: this.timing.callMs, othersWithinMs: 0 });
   }
 
   /** While little is under way, what follows a pod's admission is asked sooner than others would have joined it. */
@@ -110,7 +110,7 @@ export class Submitter {
    * `needed` acknowledgements of distinct validators: of f+1, at least one is of an honest one. All are asked at once; what is patient goes
    * to the f+1 quickest first, to the others when one of these is slow or says no, and else to them later, many in one request.
    */
-  #collect(type: TransactionType, transaction: { id: string; raw: string }, { members: all, needed, faulty, patient, timeoutMs, othersWithinMs }: Collecting): Promise<Acknowledgement[]> {
+  #collect(type: TransactionType, transaction: Outgoing, { members: all, needed, faulty, patient, timeoutMs, othersWithinMs }: Collecting): Promise<Acknowledgement[]> {
     /** By the validators' keys: their places in the set shift when it changes. */
     const acknowledged = new Map<string, Acknowledgement>();
     const refusals: Refusal[] = [];
@@ -146,7 +146,7 @@ export class Submitter {
     }).finally(() => decided.abort(DECIDED));
   }
 
-  async #persuade(member: Member, transaction: { id: string; raw: string }, decided: AbortSignal): Promise<Answer> {
+  async #persuade(member: Member, transaction: Outgoing, decided: AbortSignal): Promise<Answer> {
     for (let attempt = 1; ; attempt++) {
       const answer = await this.#ask(member, transaction, decided);
       const passing = 'fault' in answer || ('refusal' in answer && PASSING.has(answer.refusal.code));
@@ -156,9 +156,9 @@ export class Submitter {
     }
   }
 
-  async #ask({ endpoint, sender }: Member, { id, raw }: { id: string; raw: string }, decided: AbortSignal): Promise<Answer> {
+  async #ask({ endpoint, sender }: Member, transaction: Outgoing, decided: AbortSignal): Promise<Answer> {
     try {
-      const outcome = await sender.send(id, raw);
+      const outcome = await sender.send(transaction);
       // One too many is not worth the 0.1 ms that its signature takes to check.
       return decided.aborted ? { fault: 'late' } : this.#read(outcome);
     } catch (error) {

@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import type { Endpoint } from './endpointPool.js';
 import type { Timing } from './timing.js';
-import { TransactionSender } from './transactionSender.js';
+import { outgoing, TransactionSender } from './transactionSender.js';
 
 it('lets so much wait for a validator that hangs, first what somebody waits for, and more once that is gone', async () => {
   let wake = () => {};
@@ -14,21 +14,21 @@ it('lets so much wait for a validator that hangs, first what somebody waits for,
     throw new Error('asked');
   };
   const sender = new TransactionSender({ transport: { request } } as unknown as Endpoint, { batchMs: 0 } as Timing);
-  const raw = 'x'.repeat(2 ** 20);
-  for (let times = 0; times < 100; times++) sender.sendLater({ id: 'later', raw }, 0);
-  const answers = Array.from({ length: 100 }, () => sender.send('now', raw).catch(({ message }: Error) => message));
-  const small = sender.send('small', 'x').catch(({ message }: Error) => message);
+  const raw = 'x'.repeat(2 ** 20 - '""'.length);
+  for (let times = 0; times < 100; times++) sender.sendLater(outgoing('later', raw), 0);
+  const answers = Array.from({ length: 100 }, () => sender.send(outgoing('now', raw)).catch(({ message }: Error) => message));
+  const small = sender.send(outgoing('small', 'x')).catch(({ message }: Error) => message);
   wake();
   expect(await small).toBe('asked');
   expect((await Promise.all(answers)).filter((message) => message === 'asked')).toHaveLength(4);
   await expect.poll(() => sent).toBe(14);
-  await expect(sender.send('next', raw)).rejects.toThrow('asked');
+  await expect(sender.send(outgoing('next', raw))).rejects.toThrow('asked');
 });
 
 it('puts no more into one request than a validator takes, however long their characters are written', async () => {
   const sizes: number[] = [];
   const request = ({ body }: { body: string }) => (sizes.push(Buffer.byteLength(body)), Promise.reject(new Error('asked')));
   const sender = new TransactionSender({ transport: { request } } as unknown as Endpoint, { batchMs: 0 } as Timing);
-  await Promise.allSettled(Array.from({ length: 30 }, () => sender.send('id', '語'.repeat(80_000))));
+  await Promise.allSettled(Array.from({ length: 30 }, () => sender.send(outgoing('id', '語'.repeat(80_000)))));
   expect([sizes.length, Math.max(...sizes) < 4 * 2 ** 20]).toEqual([3, true]);
 });

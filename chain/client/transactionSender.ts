@@ -9,9 +9,15 @@ export type SubmissionOutcome =
   | { kind: 'acknowledged'; acknowledgement: SubmissionAnswer['acknowledgements'][number] }
   | { kind: 'refused'; refusal: SubmissionAnswer['refusals'][number] };
 
-interface Waiting {
+/** A transaction as it stands in a request, written once for all validators. */
+export interface Outgoing {
   id: string;
-  raw: string;
+  /** Its text as a JSON string. */
+  quoted: string;
+}
+export const outgoing = (id: string, raw: string): Outgoing => ({ id, quoted: JSON.stringify(raw) });
+
+interface Waiting extends Outgoing {
   resolve(outcome: SubmissionOutcome): void;
   reject(error: unknown): void;
 }
@@ -41,20 +47,20 @@ export class TransactionSender {
   ) {}
 
   /** What the validator said; its signature is not checked here. Rejects with TransportError or ShapeError. */
-  send(id: string, raw: string): Promise<SubmissionOutcome> {
-    if (this.#characters > MAX_WAITING_CHARACTERS * (raw.length > LARGE_CHARACTERS ? 0.75 : 1)) return Promise.reject(new TransportError('TimedOut', 'it has not taken what it was sent before'));
-    this.#characters += raw.length;
+  send({ id, quoted }: Outgoing): Promise<SubmissionOutcome> {
+    if (this.#characters > MAX_WAITING_CHARACTERS * (quoted.length > LARGE_CHARACTERS ? 0.75 : 1)) return Promise.reject(new TransportError('TimedOut', 'it has not taken what it was sent before'));
+    this.#characters += quoted.length;
     return new Promise((resolve, reject) => {
-      this.#waiting.push({ id, raw, resolve, reject });
+      this.#waiting.push({ id, quoted, resolve, reject });
       this.#schedule();
     });
   }
 
   /** What others have acknowledged already: handed over within so many ms, with whatever comes until then; nobody waits for the answer. */
-  sendLater({ id, raw }: { id: string; raw: string }, withinMs: number): void {
+  sendLater({ id, quoted }: Outgoing, withinMs: number): void {
     if (this.#characters > MAX_WAITING_CHARACTERS / 2) return;
-    this.#characters += raw.length;
-    this.#later.push({ id, raw, resolve: () => undefined, reject: () => undefined });
+    this.#characters += quoted.length;
+    this.#later.push({ id, quoted, resolve: () => undefined, reject: () => undefined });
     const due = performance.now() + withinMs;
     if (due >= this.#laterDue) return;
     clearTimeout(this.#laterTimer);
@@ -78,25 +84,22 @@ export class TransactionSender {
     else setTimeout(flush, this.timing.batchMs);
   }
 
-  /** With its transactions as they are sent, which can be three times as long. */
-  #takeBatch(): { batch: Waiting[]; texts: string[] } {
-    const texts: string[] = [];
-    let bytes = 0;
-    for (const { raw } of this.#waiting) {
-      const text = JSON.stringify(raw);
-      bytes += Buffer.byteLength(text);
-      if (texts.length > 0 && (texts.length === MAX_BATCH || bytes > MAX_BATCH_BYTES)) break;
-      texts.push(text);
-      this.#characters -= raw.length;
+  #takeBatch(): Waiting[] {
+    let [count, bytes] = [0, 0];
+    for (const { quoted } of this.#waiting) {
+      bytes += Buffer.byteLength(quoted);
+      if (count > 0 && (count === MAX_BATCH || bytes > MAX_BATCH_BYTES)) break;
+      count += 1;
+      this.#characters -= quoted.length;
     }
-    return { batch: this.#waiting.splice(0, texts.length), texts };
+    return this.#waiting.splice(0, count);
   }
 
-  async #post({ batch, texts }: { batch: Waiting[]; texts: string[] }): Promise<void> {
+  async #post(batch: Waiting[]): Promise<void> {
     this.#inFlight += 1;
     const began = performance.now();
     try {
-      const body = `{"transactions":[${texts.join(',')}]}`;
+      const body = `{"transactions":[${batch.map(({ quoted }) => quoted).join(',')}]}`;
       const answer = await this.endpoint.transport.request({ method: 'POST', path: '/v1/transactions', body, timeoutMs: this.timing.requestMs, most: sizeOfSubmissionAnswer(batch.length) });
       if (answer.status !== 202) throw new TransportError('BadAnswer', `status ${answer.status}: ${reasonIn(answer.body)}`);
       const { acknowledgements, refusals } = submissionAnswer(answer.body, 'answer');
@@ -114,10 +117,10 @@ export class TransactionSender {
 function deliver(batch: Waiting[], acknowledgements: SubmissionAnswer['acknowledgements'], refusals: SubmissionAnswer['refusals']): void {
   const acknowledged = new Map(acknowledgements.map((acknowledgement) => [acknowledgement.transactionId, acknowledgement]));
   const refused = new Map(refusals.map((refusal) => [refusal.transactionId, refusal]));
-  for (const { id, raw, resolve, reject } of batch) {
+  for (const { id, quoted, resolve, reject } of batch) {
     const acknowledgement = acknowledged.get(id);
     // What could not be read has no id; the hash of what was sent stands for it.
-    const refusal = refused.get(id) ?? (refused.size > 0 ? refused.get(sha256Hex(raw)) : undefined);
+    const refusal = refused.get(id) ?? (refused.size > 0 ? refused.get(sha256Hex(JSON.parse(quoted) as string)) : undefined);
     if (acknowledgement) resolve({ kind: 'acknowledged', acknowledgement });
     else if (refusal) resolve({ kind: 'refused', refusal });
     else reject(new TransportError('BadAnswer', `the answer says nothing of transaction ${id}`));

@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { open, type Database, type Key, type RootDatabase } from 'lmdb';
 import { reasonOf } from '../../../api/reasonOf.js';
 import { holdingExit } from '../../../api/safeExit.js';
-import { fromHex, utf8 } from '../../../crypto/encoding.js';
+import { fromHex } from '../../../crypto/encoding.js';
 import { parseJson } from '../../../crypto/parseJson.js';
 import { LogError, ReceiptLog } from '../../../receipts/log/receiptLog.js';
 import { EMPTY_HISTORY, historySteps, type HistoryRecord, type HistoryStep } from '../../../receipts/history.js';
@@ -319,7 +319,7 @@ export class BlockStore {
       void this.#transactions.put(header.height, transactions);
       for (const [key, value] of state) void (value === undefined ? this.#state.remove(keyOfText(key)) : this.#state.put(keyOfText(key), value));
       for (const { scope, index, after } of history) void this.#history.put([keyOfText(scope), header.height, index], [first + index, after.count, after.head]);
-      this.log.append(statements.map(utf8), known?.leaves);
+      this.log.append(statements.map((text) => Buffer.from(text)), known?.leaves);
       facts.forEach(({ receiptId, object }, index) => {
         void this.#places.put(receiptId, [header.height, index]);
         if (!object) return;

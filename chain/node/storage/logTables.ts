@@ -7,7 +7,7 @@ import type { LogStorage } from '../../../receipts/log/logStorage.js';
 export class LogTables implements LogStorage {
   constructor(
     private readonly tiles: Database<Buffer, [number, number]>,
-    private readonly entries: Database<Buffer, number>,
+    private readonly entries: Database<Uint8Array, number>,
   ) {}
 
   readTile(level: number, index: number): Uint8Array | undefined {
@@ -20,7 +20,7 @@ export class LogTables implements LogStorage {
     return this.entries.get(index);
   }
   writeEntry(index: number, entry: Uint8Array): void {
-    void this.entries.put(index, Buffer.from(entry));
+    void this.entries.put(index, entry);
   }
 
   removeEntries(start: number, end: number): void {

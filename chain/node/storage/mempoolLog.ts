@@ -23,7 +23,7 @@ export class MempoolLog {
 
   /** Resolves when the transaction is durable. */
   append(raw: string): Promise<void> {
-    return this.log.append(utf8(raw));
+    return this.log.append(Buffer.from(raw));
   }
 
   /** Drops what is no longer waiting once the file has grown to twice what it had to be; `waiting` is called when no append is under way. */
