@@ -221,7 +221,7 @@ describe('answerValidating', () => {
   it.each([
     ['enc-system', { allowed: false, status: 403, message: expect.stringMatching(/HostAccess.*\(not taken by the validators: no receipt\)$/) as string }],
     ['kube-system', { allowed: true }],
-    ['free', { allowed: false, status: 503, message: expect.stringMatching(/needs a balance/) as string }],
+    ['free', { allowed: false, status: 503, message: expect.stringMatching(/^refused, because the account of this webhook needs a balance/) as string }],
   ])('with an empty balance, answers a pod that reaches into its node in %s as it would with one', async (namespace, expected) => {
     const context = { ...testContext(), namespaceLabels: () => Promise.resolve({}) };
     context.client.failures.push(new ChainError('Refused', 'no', { refusal: { code: 'InsufficientFunds', message: '' } }));

@@ -118,6 +118,12 @@ const refusing = (status: AdmissionAnswer['status'], message: string): Admission
   auditAnnotations: {},
 });
 
+function whyUndecided(error: ChainError): string {
+  if (error.code === 'NotStarted') return 'this webhook has just started and has not read the policies in force yet; try again in a moment';
+  const cure = cureForAccount(error, 'this webhook');
+  return cure ? `${cure}: ${error.message}` : `the validators could not be asked: ${error.message}; try again when they answer`;
+}
+
 function failure(error: unknown): Answered {
   if (error instanceof ChainError) {
     const { refusal } = error.details;
@@ -127,12 +133,7 @@ function failure(error: unknown): Answered {
         decision: 'failed',
         code: refusal.code,
       };
-    const cure = cureForAccount(error, 'this webhook') ?? 'try again when they answer';
-    const why =
-      error.code === 'NotStarted'
-        ? 'this webhook has just started and has not read the policies in force yet; try again in a moment'
-        : `the validators could not be asked: ${error.message}; ${cure}`;
-    return { answer: refusing(503, `refused, because ${why}`), decision: 'failed', code: reasonCodeOf(error), detail: error.message };
+    return { answer: refusing(503, `refused, because ${whyUndecided(error)}`), decision: 'failed', code: reasonCodeOf(error), detail: error.message };
   }
   if (error instanceof NameNotKept) return { answer: refusing(503, `refused, because ${error.message}`), decision: 'failed', code: 'NameNotKept', detail: String(error.cause) };
   if (error instanceof KubeError && !['BadRequest', 'NotFound'].includes(error.code)) {
