@@ -36,6 +36,10 @@ export function beforeReplacing(pod: string, standing: Standing | undefined): st
   return `a quorum without ${pod}: ${whoIsMissing(standing)}. ${BRING_BACK}. Or delete the pod yourself, and the chain halts until it is back`;
 }
 
+/** The same for a pod that is not ready. It may vote all the same, as one that has just fetched a block; if it does not answer or sees no quorum, nobody counts on it. */
+export const beforeReplacingUnready = (pod: string, standing: Standing | undefined): string | undefined =>
+  standing && spare(standing) === 0 ? beforeReplacing(pod, standing) : undefined;
+
 /** Those with the latest blocks, an honest one among them: one that is behind may only be cut off, and `liars` can claim any height. */
 function foremost(standings: readonly (Standing | undefined)[]): { ahead: Standing[]; liars: number } {
   const answers = standings.filter((standing) => standing !== undefined).toSorted((a, b) => b.height - a.height);

@@ -85,11 +85,24 @@ describe('a rollout', () => {
     expect(lines).toEqual(['v-0 is replaced']);
   });
 
-  it('replaces a pod that is not ready without asking it', async () => {
+  const ofUnready = (says: () => Promise<Standing | undefined>): Promise<void> => {
     let only = pod(0, 'old', unready);
     const api = { get: (path: string) => Promise.resolve(path.includes('statefulsets') ? set(0, { replicas: 1 }) : { items: [only] }), delete: () => Promise.resolve(void (only = pod(0, 'new'))) };
-    const standingOf = () => (only.metadata.uid === '0-new' ? ofFive(5)() : Promise.resolve(undefined));
-    await expect(rollOut(api as unknown as KubeApi, { namespace: 'enc', name: 'v' }, { ...options, standingOf })).resolves.toBeUndefined();
+    const standingOf = () => (only.metadata.uid === '0-new' ? ofFive(5)() : says());
+    return rollOut(api as unknown as KubeApi, { namespace: 'enc', name: 'v' }, { ...options, standingOf });
+  };
+
+  it.each([
+    ['does not answer', () => Promise.resolve(undefined)],
+    ['can be spared', ofFive(5)],
+    ['sees no quorum', ofFive(2)],
+    ['gets no block', ofFive(4, { since: 0, missing: [] })],
+  ])('replaces a pod that is not ready and %s', async (_, says) => {
+    await expect(ofUnready(says)).resolves.toBeUndefined();
+  });
+
+  it('leaves a pod alone that the quorum needs although it is not ready', async () => {
+    await expect(ofUnready(ofFive(4))).rejects.toThrow(/a quorum without v-0: .*missing: v-4/);
   });
 
   it('says what it waited for in vain', async () => {

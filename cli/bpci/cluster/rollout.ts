@@ -6,7 +6,7 @@ import { isDeclined, isKubeError } from '../../../kube/kubeError.js';
 import { isReady, RESOURCES, type KubeList, type KubeObject, type Pod } from '../../../kube/kubeObject.js';
 import { CliError } from '../cliError.js';
 import type { Place } from './publication.js';
-import { beforeEnding, beforeReplacing, type StandingOf } from './quorumGuard.js';
+import { beforeEnding, beforeReplacing, beforeReplacingUnready, type StandingOf } from './quorumGuard.js';
 import { untilAnswered } from './untilAnswered.js';
 
 const LOOK_EVERY_MS = 1_000;
@@ -29,7 +29,7 @@ export function nextStep({ metadata, spec, status }: StatefulSet, pods: readonly
   if (leaving) return { waitFor: `${leaving.metadata.name} to end` };
   if (pods.length < spec.replicas) return { waitFor: `${spec.replicas} pods; there are ${pods.length}` };
   const old = pods.filter(isOld).toSorted((a, b) => ordinalOf(b) - ordinalOf(a));
-  // One that is not ready goes first: nobody loses by it, and the new template may be its cure.
+  // One that is not ready goes first: the new template may be its cure.
   const next = old.find((pod) => !isReady(pod)) ?? old[0];
   const replaced = (pod: Pod) => (next ? !isOld(pod) : pod.metadata.name === last);
   const needed = next && isReady(next) ? pods : pods.filter(replaced);
@@ -43,7 +43,10 @@ export function nextStep({ metadata, spec, status }: StatefulSet, pods: readonly
 async function guarded(step: RolloutStep, pods: readonly Pod[], standingOf: StandingOf): Promise<RolloutStep> {
   let waitFor: string | undefined;
   if (step === 'done') waitFor = beforeEnding(await Promise.all(pods.map(({ metadata }) => standingOf(metadata.name))));
-  else if ('replace' in step && isReady(step.replace)) waitFor = beforeReplacing(step.replace.metadata.name, await standingOf(step.replace.metadata.name));
+  else if ('replace' in step) {
+    const { name } = step.replace.metadata;
+    waitFor = (isReady(step.replace) ? beforeReplacing : beforeReplacingUnready)(name, await standingOf(name));
+  }
   return waitFor === undefined ? step : { waitFor };
 }
 
