@@ -7,7 +7,7 @@ import { batchRoot } from '../batchSignature.js';
 import { acknowledgementMessage, acknowledgementsMessage } from '../signedMessages.js';
 import type { Acknowledgement } from '../types.js';
 
-/** False on anything malformed; the height in it is informative, for it is not signed. */
+/** Of one that has its shape (answers.ts); the height in it is informative, for it is not signed. */
 export function verifyAcknowledgement(
   chainId: string,
   { validators }: ValidatorSet,
