@@ -1,8 +1,8 @@
 // Whether a PolicyException ends in time: the ledger refuses one that does not, and who signs, tests or applies it is told before.
+import { DAY_MS, MINUTE_MS } from '../api/durations.js';
 import type { PolicyExceptionSpec } from '../api/index.js';
 
-const LONGEST_MS = 366 * 86_400_000;
-const MINUTE_MS = 60_000;
+const LONGEST_MS = 366 * DAY_MS;
 
 /** At `time`, in ms. `maxMinutes`: of a break-glass, what its cluster allows, where that is known. Validators record these texts. */
 export function timeFault(name: string, { expiresAt, breakGlass }: PolicyExceptionSpec, time: number, maxMinutes = Infinity): { code: 'Expired' | 'TooLong'; message: string } | undefined {

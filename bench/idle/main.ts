@@ -1,5 +1,6 @@
 // make bench-idle: what the chart's pods cost at rest, as `kubectl top` shows it: when they are new, and after work. node dist/bench/idle/main.js [minutes of rest].
 import { setTimeout as sleep } from 'node:timers/promises';
+import { MINUTE_MS } from '../../api/durations.js';
 import { IDLE_AIM, ROUND_MS, STARTED_AFTER_MS, WORK_MS } from '../../e2e/faults/idle.js';
 import { NAMESPACE } from '../../e2e/mainnet/chart.js';
 import { AdmissionLoad } from '../../e2e/mainnet/load.js';
@@ -10,7 +11,6 @@ import { agreementIsDeployed, clusterRegisters, policiesBecomeActive } from '../
 import { writeResults, type Row } from '../results.js';
 import { costOf, podUsage } from './podUsage.js';
 
-const MINUTE_MS = 60_000;
 /** The pods of the load are deleted, and their ends reported. */
 const WORK_ENDS_MS = MINUTE_MS;
 

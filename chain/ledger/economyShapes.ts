@@ -1,11 +1,11 @@
 // The exact shapes of the economy's payloads and of its part of a genesis.
+import { DAY_MS } from '../../api/durations.js';
 import { blockHeaderShape, certificateShape } from '../../receipts/chainShapes.js';
 import { array, hex, integer, literal, object, pattern, ShapeError, text, type Shape } from '../../receipts/shape.js';
 import type { EconomyPayloads, GenesisEconomy } from '../economyTypes.js';
 import { parameterFault, PARAMETER_NAMES, type ParameterName, type Parameters } from './parameters/parameters.js';
 import { namespaceName, shapeOf } from './shapes.js';
 
-const DAY_MS = 86_400_000;
 /** The latest that a Date can be, ms. */
 const LAST_MOMENT = 8_640_000_000_000_000;
 export const amount = integer(1);

@@ -1,4 +1,5 @@
 // The exact shape of a genesis document.
+import { DAY_MS } from '../../api/durations.js';
 import { validatorSetShape } from '../../receipts/chainShapes.js';
 import { array, hex, integer, literal, pattern, text, type Shape } from '../../receipts/shape.js';
 import type { Genesis, GenesisAccount } from '../types.js';
@@ -6,7 +7,6 @@ import { genesisEconomy } from './economyShapes.js';
 import { objectName, roles, shapeOf, uuid } from './shapes.js';
 import { MAX_TRANSACTION_BYTES } from './transaction.js';
 
-const DAY_MS = 86_400_000;
 const amount = integer();
 
 const account = shapeOf<GenesisAccount>()({

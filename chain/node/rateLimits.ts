@@ -1,7 +1,8 @@
 // How much a validator takes from an account that is not one of the cluster's programs: token buckets (RFC 3290, 5.1.3), for fees are too low to keep anybody from filling disks and heap (ADR 32).
 import { boundedCache } from '../../api/boundedCache.js';
+import { DAY_MS } from '../../api/durations.js';
 
-const [KIB, MIB, DAY_MS] = [2 ** 10, 2 ** 20, 86_400_000];
+const [KIB, MIB] = [2 ** 10, 2 ** 20];
 /** What a transaction counts beside its own bytes, by what it makes. */
 const BYTES_OF = {
   /** With its indices and a few records. */

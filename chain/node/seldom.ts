@@ -1,5 +1,7 @@
 // For log lines whose cause lasts: each is due once an hour.
-const AGAIN_AFTER_MS = 3_600_000;
+import { HOUR_MS } from '../../api/durations.js';
+
+const AGAIN_AFTER_MS = HOUR_MS;
 /** Strangers can make up no more lines. */
 const MOST_KEPT = 200;
 

@@ -1,6 +1,7 @@
 // kubectl enc exception: an approver's signature under a PolicyException, wherever the approver keeps its key.
 import type { Command } from 'commander';
 import { withDefaults } from '../../api/defaults.js';
+import { HOUR_MS } from '../../api/durations.js';
 import { exceptionHash, signException } from '../../chain/client/exceptionSignatures.js';
 import { loadKeyFile } from '../../chain/client/keyFile.js';
 import { timeFault } from '../../policy/exceptionTime.js';
@@ -11,7 +12,7 @@ import { asRead, readObjectFile, writeObjectFile } from './objectFile.js';
 import type { Print } from './options.js';
 
 /** The longest that any EncCluster lets the glass be broken for. */
-const LONGEST_GLASS_MS = 12 * 3_600_000;
+const LONGEST_GLASS_MS = 12 * HOUR_MS;
 
 export function addExceptionCommand(program: Command, print: Print): void {
   program

@@ -1,10 +1,10 @@
 // What a changed policy would do in the course of the next day, as the time windows of rules begin and end. Pure.
+import { DAY_MS } from '../../api/durations.js';
 import { nextWindow } from '../../operator/enforcement/networkPolicies.js';
 import { SEVERITY } from '../../policy/trafficLight/decideFlow.js';
 import type { PolicySet } from '../../policy/types.js';
 import { byPod, getsGraver, gravityOf, turnsRed, type Impact, type Running } from './policyImpact.js';
 
-const DAY_MS = 86_400_000;
 /** Every pod is judged twice at each. */
 const MAX_MOMENTS = 24;
 

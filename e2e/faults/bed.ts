@@ -2,6 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { DAY_MS } from '../../api/durations.js';
 import { homeFiles, type Address, type NodeFile } from '../../chain/node/config.js';
 import { chartEnvironment } from '../../chain/node/testing/config.js';
 import type { Genesis } from '../../chain/types.js';
@@ -32,7 +33,6 @@ const PORT_OFFSET = 7_000;
 const REPLICA_PORTS = 21_600 + PORT_OFFSET;
 /** Of the first relay. */
 const RELAY_PORTS = { api: REPLICA_PORTS + 31, metrics: REPLICA_PORTS + 41 };
-const DAY_MS = 86_400_000;
 /** Its data is on a small disk of its own. */
 export const ON_SMALL_DISK = VALIDATORS - 1;
 

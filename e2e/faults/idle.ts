@@ -1,5 +1,6 @@
 // What the mainnet costs while nobody asks it anything: processor time and memory, from /proc.
 import { setTimeout as sleep } from 'node:timers/promises';
+import { MINUTE_MS } from '../../api/durations.js';
 import { cachedMiB, processorSeconds, proportionalMiB } from '../../bench/processFigures.js';
 import { OPERATORS, RELAYS, VALIDATORS, validatorName, WEBHOOKS, type Bed } from './bed.js';
 import { Load } from './load.js';
@@ -7,7 +8,6 @@ import { Load } from './load.js';
 /** Of the whole mainnet, at most. */
 export const IDLE_AIM = { percent: 5, memoryMiB: 600 } as const;
 
-const MINUTE_MS = 60_000;
 /** Starting costs time that idling does not. */
 export const STARTED_AFTER_MS = 15_000;
 /** Until V8 has compiled what every block needs; blocks at rest take half an hour to be as many. */

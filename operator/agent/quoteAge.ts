@@ -1,11 +1,12 @@
 // When a node's TPM quote is renewed: well before the first EncCluster takes it for too old. Pure.
 import { withDefaults } from '../../api/defaults.js';
+import { HOUR_MS } from '../../api/durations.js';
 import type { NodeRecord } from '../../chain/types.js';
 import type { PolicySet } from '../../policy/types.js';
 
-const AT_LATEST_MS = 6 * 3_600_000;
+const AT_LATEST_MS = 6 * HOUR_MS;
 /** Block time need not keep pace with this program's timers. */
-const LOOK_MS = 3_600_000;
+const LOOK_MS = HOUR_MS;
 /** It stands still in a halt. */
 const LEAST_MS = 1_000;
 

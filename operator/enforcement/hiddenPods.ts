@@ -1,5 +1,6 @@
 // Pods that a kubelet runs and the API server does not know: static pods whose mirror was refused, what else was started past it on its node, or was deleted by force and runs on.
 import { boundedCache } from '../../api/boundedCache.js';
+import { DAY_MS } from '../../api/durations.js';
 import type { StatsSummary } from '../metering/podUsage.js';
 import type { Pod } from '../../kube/kubeObject.js';
 import { MIRROR_ANNOTATION } from '../../policy/pod/podGuards.js';
@@ -15,7 +16,6 @@ export interface HiddenPod {
 const LOOKS = 2;
 /** Of one node within a day; who puts more there is known by then, and a kubelet can make up as many as it likes, of whatever namespace. */
 const MOST = 256;
-const DAY_MS = 24 * 60 * 60_000;
 /** As the API server has them, and the ledger takes them. */
 const FORMS = { namespace: /^[a-z0-9][a-z0-9-]{0,62}$/, name: /^[a-z0-9][a-z0-9.-]{0,252}$/, uid: /^[\w-]{1,128}$/ };
 const isPossible = (pod: HiddenPod): boolean => Object.entries(FORMS).every(([part, form]) => typeof pod[part as keyof HiddenPod] === 'string' && form.test(pod[part as keyof HiddenPod]));

@@ -1,4 +1,5 @@
 // Makes NetworkPolicies of the traffic light: for each class and region of data in a namespace, which regions its pods may send to. Pure.
+import { DAY_MS } from '../../api/durations.js';
 import { LABELS, PLACES, RUNTIME_LABELS } from '../../api/labels.js';
 import { recipientFault } from '../../api/noticeRecipient.js';
 import { lightTowards } from '../../policy/evaluate.js';
@@ -38,8 +39,6 @@ function portsOf({ parameters }: Obligation): number[] {
   const ports = (parameters.ports ?? TLS_PORTS).split(',').map(Number);
   return ports.filter((port) => Number.isInteger(port) && port > 0 && port <= 65_535);
 }
-
-const DAY_MS = 86_400_000;
 
 export interface How {
   /** ms since the epoch */

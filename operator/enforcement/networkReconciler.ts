@@ -1,6 +1,7 @@
 // Keeps the NetworkPolicies of one namespace as the traffic light wants them: makes, mends what was edited by hand, and takes away. Keys are namespaces.
 import { isDeepStrictEqual } from 'node:util';
 import { boundedCache } from '../../api/boundedCache.js';
+import { DAY_MS } from '../../api/durations.js';
 import type { EncCluster } from '../../api/index.js';
 import { isCut, RUNTIME_LABELS } from '../../api/labels.js';
 import { enforcedByNetwork } from '../../api/networkEnforces.js';
@@ -74,7 +75,7 @@ const noticesOf = ({ metadata }: NetworkPolicy) => metadata.annotations?.[NOTICE
 
 /** In one pass, and their removal calls for the next: anybody can give thousands our label, and the wanted ones would wait for all. */
 const MOST_REMOVED = 64;
-const LONGEST_WAIT_MS = 24 * 60 * 60_000;
+const LONGEST_WAIT_MS = DAY_MS;
 
 export class NetworkReconciler implements Reconciler {
   readonly name = 'NetworkPolicy';

@@ -1,4 +1,5 @@
 // What a pass is going to do, as data: decided without side effects, carried out step by step until one is refused.
+import { DAY_MS, SECOND_MS } from '../../api/durations.js';
 import type { Payloads, TransactionType } from '../../chain/types.js';
 import type { FinalisedResult } from '../../chain/client/types.js';
 import type { KubeObject, ResourceType } from '../../kube/kubeObject.js';
@@ -25,8 +26,6 @@ export interface Plan {
   why: string;
   againMs?: number;
 }
-
-const [SECOND_MS, DAY_MS] = [1_000, 86_400_000];
 
 export const quiet = (why: string, againMs?: number): Plan => ({ steps: [], why, ...(againMs === undefined ? {} : { againMs }) });
 /** Looks again when so many ms are over, if they are not yet: nothing else tells of a date. */

@@ -4,10 +4,10 @@ import { X509Certificate } from 'node:crypto';
 import os from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { DAY_MS } from '../../api/durations.js';
 import { readGiven, selfMade, watchFiles } from './certificates.js';
 import { makeAuthority, makeServing, SERVING_DAYS, type PemPair } from './selfMade.js';
 
-const DAY_MS = 86_400_000;
 let folder: string;
 beforeEach(() => {
   folder = mkdtempSync(path.join(os.tmpdir(), 'enc-tls-'));

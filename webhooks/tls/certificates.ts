@@ -1,6 +1,7 @@
 // Keeps the serving certificate: given files are watched and reloaded; a self-made one is kept in the state directory and renewed before it ends.
 import { existsSync, mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { DAY_MS } from '../../api/durations.js';
 import { certificatesIn, endOfChain, endOfPem } from './pem.js';
 import { makeAuthority, makeServing, SERVING_DAYS, type PemPair } from './selfMade.js';
 
@@ -17,7 +18,6 @@ export interface GivenFiles {
   authority?: string;
 }
 
-const DAY_MS = 86_400_000;
 const RENEW_BEFORE_MS = (SERVING_DAYS / 3) * DAY_MS;
 
 export function readGiven(files: GivenFiles): ServingCertificate {

@@ -2,6 +2,7 @@
 import 'reflect-metadata';
 import { randomBytes, webcrypto } from 'node:crypto';
 import * as x509 from '@peculiar/x509';
+import { DAY_MS } from '../../api/durations.js';
 
 export interface PemPair {
   certificate: string;
@@ -9,7 +10,6 @@ export interface PemPair {
 }
 
 const ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };
-const DAY_MS = 86_400_000;
 const AUTHORITY_DAYS = 3_650;
 export const SERVING_DAYS = 90;
 /** Not from when it is made: by a clock that was ahead then, the API server would refuse it until that time, and it is kept for weeks. */

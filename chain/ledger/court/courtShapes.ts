@@ -1,4 +1,5 @@
 // The exact shapes of what is sent to the court.
+import { DAY_MS } from '../../../api/durations.js';
 import { blockHeaderShape, certificateShape } from '../../../receipts/chainShapes.js';
 import { bundleShape } from '../../../receipts/receiptShapes.js';
 import { array, hex, integer, literal, object, pattern, text, type Shape } from '../../../receipts/shape.js';
@@ -45,6 +46,6 @@ export const courtShapes: { [T in keyof CourtPayloads]: Shape<CourtPayloads[T]> 
   'case.evidence': shapeOf<CourtPayloads['case.evidence']>()({ caseId: hex(32), evidence }),
   'case.commit': shapeOf<CourtPayloads['case.commit']>()({ caseId: hex(32), commitment: hex(32) }),
   'case.reveal': shapeOf<CourtPayloads['case.reveal']>()({ caseId: hex(32), ballot }),
-  'level.state': shapeOf<CourtPayloads['level.state']>()({ level: literal(...STATED_LEVELS), respondent: accountKey, ms: integer(0, 86_400_000) }),
+  'level.state': shapeOf<CourtPayloads['level.state']>()({ level: literal(...STATED_LEVELS), respondent: accountKey, ms: integer(0, DAY_MS) }),
   'case.appeal': shapeOf<CourtPayloads['case.appeal']>()({ caseId: hex(32), grounds: words }),
 };

@@ -1,4 +1,5 @@
 // Evidence of a case, checked when it is filed: certificates, receipts and state proofs against this chain, commitments against their opening (agreement 9.3).
+import { DAY_MS } from '../../../api/durations.js';
 import { sha256OfJson } from '../../../crypto/canonicalJson.js';
 import { verifyStateProof, type StateProof } from '../../../crypto/stateProof.js';
 import { parseJson } from '../../../crypto/parseJson.js';
@@ -19,7 +20,6 @@ const MAX_EVIDENCE = 64;
 /** Of one account, and of all who are no party: so that nobody fills a case of others before its parties are heard. */
 const MAX_EACH = 16;
 const MAX_OF_OTHERS = 32;
-const DAY_MS = 86_400_000;
 /** Before the case was opened. */
 const MAX_AGE_MS = 90 * DAY_MS;
 

@@ -1,4 +1,5 @@
 // Service levels that only those see who measure them: a case by itself once f+1 other validators stated, signed, that one was missed, so that a correct one did (agreement 6, 9.2).
+import { HOUR_MS } from '../../../api/durations.js';
 import { faulty } from '../../../receipts/quorum.js';
 import type { LevelRecord, StatedLevel } from '../../courtTypes.js';
 import { accountOf } from '../accounts/money.js';
@@ -7,7 +8,6 @@ import { Refusal } from '../ledgerError.js';
 import { applied, type BlockContext, type Effect, type Operation, type OperationTable } from '../operation.js';
 import type { ParameterName } from '../parameters/parameters.js';
 import { protocolAt } from '../protocol/protocol.js';
-import { HOUR_MS } from '../rewards/participants.js';
 import { validatorsInForce } from '../staking/validatorsInForce.js';
 import type { Overlay } from '../state.js';
 import { openWhenMissed } from './serviceLevels.js';

@@ -1,5 +1,6 @@
 // Service levels of agreement 6: each is measured from what the chain holds, and one that was missed is a case by itself, with its evidence (9.2).
 import { formatAmount } from '../../../api/amounts.js';
+import { HOUR_MS } from '../../../api/durations.js';
 import { sha256OfJson } from '../../../crypto/canonicalJson.js';
 import type { BlockHeader, Certificate } from '../../../receipts/types.js';
 import { proposerOf } from '../../consensus/consensusState.js';
@@ -7,7 +8,7 @@ import type { Evidence } from '../../courtTypes.js';
 import type { EndpointRecord } from '../../endpointTypes.js';
 import { stateKeys } from '../../types.js';
 import type { BlockContext } from '../operation.js';
-import { accountBehind, HOUR_MS, validatorParticipant } from '../rewards/participants.js';
+import { accountBehind, validatorParticipant } from '../rewards/participants.js';
 import { validatorSetAt } from '../staking/validatorsInForce.js';
 import type { Overlay } from '../state.js';
 import { openByLedger } from './automatic.js';

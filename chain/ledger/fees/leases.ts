@@ -1,4 +1,5 @@
 // Storage of placed pods: set aside a day ahead, settled daily to the byte and millisecond, the rest given back at the end (agreement 4.2).
+import { DAY_MS } from '../../../api/durations.js';
 import type { LeaseRecord } from '../../economyTypes.js';
 import { stateKeys, type AccountRecord } from '../../types.js';
 import { heirOf } from '../accounts/heirOf.js';
@@ -9,7 +10,6 @@ import type { Overlay } from '../state.js';
 import { addDebt, mustOweNothing, workloadStorage } from './metering.js';
 
 export const LEASE_DUE = 'lease';
-const DAY_MS = 86_400_000;
 const leaseKey = (podUid: string) => `lease/${podUid}`;
 
 /** Whoever took over from its payer's key pays. */

@@ -1,5 +1,6 @@
 // Fees by time and block, exact: what is below 1 µBPI is carried on as a whole number of the fee's own unit, and never rounded away (agreement 4.2).
 import { formatAmount } from '../../../api/amounts.js';
+import { DAY_MS } from '../../../api/durations.js';
 import type { FeeMeter } from '../../economyTypes.js';
 import { stateKeys, type AccountRecord } from '../../types.js';
 import { move } from '../accounts/money.js';
@@ -8,10 +9,9 @@ import type { BlockContext } from '../operation.js';
 import type { Parameters } from '../parameters/parameters.js';
 import type { Overlay } from '../state.js';
 
-const DAY_MS = 86_400_000n;
 /** Units of 1 µBPI for a fee in µBPI per GB or MB and day: byte·ms times the fee. */
-const GB_DAY = 1_000_000_000n * DAY_MS;
-const MB_DAY = 1_000_000n * DAY_MS;
+const GB_DAY = 1_000_000_000n * BigInt(DAY_MS);
+const MB_DAY = 1_000_000n * BigInt(DAY_MS);
 /** Parts of 1 µBPI that a block's fee is divided into, so that its operations can share it exactly. */
 const BLOCK_PARTS = 1_000_000n;
 

@@ -1,9 +1,9 @@
 // A trial network: the days that proposals, penalties and cases wait are shorter, on a chain whose name says so in everything it signs (ADR 12).
+import { DAY_MS } from '../../../api/durations.js';
 import type { FieldError } from '../../../api/fieldError.js';
 import type { Genesis } from '../../types.js';
 import type { ParameterName, Parameters } from './parameters.js';
 
-const DAY_MS = 86_400_000;
 /** Part of every signature, certificate and receipt, so that nothing a trial network made passes for a real network's. */
 export const TRIAL_PREFIX = 'trial-';
 /** Waits between people. What is measured of machines (hours, uptime, latencies, failed rounds) and what waits for blocks (a panel's draw) passes in its own time. */

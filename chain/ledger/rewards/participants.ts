@@ -1,4 +1,5 @@
 // Who earns: committed nodes and validators with an account, each with the meter of its hour (agreement 4.1).
+import { HOUR_MS } from '../../../api/durations.js';
 import type { MeterRecord } from '../../economyTypes.js';
 import { stateKeys, type NodeRecord } from '../../types.js';
 import type { BlockContext } from '../operation.js';
@@ -6,7 +7,6 @@ import { isValidatorInForce } from '../staking/validatorsInForce.js';
 import type { Overlay } from '../state.js';
 
 export const METERS = 'meter/';
-export const HOUR_MS = 3_600_000;
 /** Of the time that a heartbeat counts for. */
 export const slotOf = ({ timestamp, parameters }: Pick<BlockContext, 'timestamp' | 'parameters'>): number => Math.floor(timestamp / parameters.heartbeatMs);
 export const hourOf = (time: number): number => time - (time % HOUR_MS);

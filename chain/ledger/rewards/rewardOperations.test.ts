@@ -1,12 +1,13 @@
 // Rewards go by heartbeats and certificates: nobody is heard for another, or credited without a quorum's seals, twice, or late.
 import { beforeEach, describe, expect, it } from 'vitest';
+import { HOUR_MS } from '../../../api/durations.js';
 import { testCertificate, testValidators } from '../../../receipts/testing/testValidators.js';
 import type { BlockHeader } from '../../../receipts/types.js';
 import type { HourRecord, SlashRecord } from '../../economyTypes.js';
 import { GovernedChain, governedGenesis, VALIDATOR_KEYS } from '../testing/governedChain.js';
 import { nodeCommit } from '../testing/samplePayloads.js';
 import { keyOf, validators } from '../testing/testGenesis.js';
-import { HOUR_MS, hourOf, nodeParticipant, validatorParticipant } from './participants.js';
+import { hourOf, nodeParticipant, validatorParticipant } from './participants.js';
 import { MAX_CERTIFICATE_AGE } from './rewardOperations.js';
 
 let chain: GovernedChain;

@@ -1,5 +1,6 @@
 // Settles an hour: what each has earned is paid from fees and the reward pool, and who was away too long is penalised; work in proportion to the nodes (agreement 4.1, 4.3).
 import { formatAmount } from '../../../api/amounts.js';
+import { HOUR_MS } from '../../../api/durations.js';
 import { faulty } from '../../../receipts/quorum.js';
 import type { HourRecord, MeterRecord, SlashRecord } from '../../economyTypes.js';
 import { stateKeys, type AccountRecord } from '../../types.js';
@@ -14,7 +15,7 @@ import type { Overlay } from '../state.js';
 import { event, type SystemEvent } from '../systemEvent.js';
 import { watchCluster } from '../termination/watchCluster.js';
 import { assess, type Assessment } from './assess.js';
-import { accountBehind, addToClaim, countable, HOUR_MS, meterOf, METERS, openMeter, validatorParticipant, writeMeter } from './participants.js';
+import { accountBehind, addToClaim, countable, meterOf, METERS, openMeter, validatorParticipant, writeMeter } from './participants.js';
 
 /** In this order: what the cluster has taken in comes before what it began with. */
 const PAYING_POOLS: readonly Pool[] = ['scheduling', 'mesh', 'storage', 'consensus', 'receipts', 'rewards'];

@@ -1,7 +1,8 @@
 // The end that is told beforehand is the one that comes.
 import { expect, it } from 'vitest';
+import { HOUR_MS } from '../../../api/durations.js';
 import { changeParameters, parametersIn } from '../parameters/parameters.js';
-import { HOUR_MS, hourOf } from '../rewards/participants.js';
+import { hourOf } from '../rewards/participants.js';
 import { Overlay } from '../state.js';
 import { MemoryState } from '../memoryState.js';
 import { EconomyWorld } from '../testing/economyWorld.js';

@@ -1,9 +1,10 @@
 // Detects, hour by hour and from chain data alone, that a cluster cannot go on (agreement 11.1, involuntary termination).
+import { HOUR_MS } from '../../../api/durations.js';
 import type { ClusterWatch, HourRecord } from '../../economyTypes.js';
 import { sameJson } from '../firstDifference.js';
 import type { BlockContext } from '../operation.js';
 import { protocolAt } from '../protocol/protocol.js';
-import { HOUR_MS, hourOf } from '../rewards/participants.js';
+import { hourOf } from '../rewards/participants.js';
 import type { Overlay } from '../state.js';
 import { terminate } from './termination.js';
 import { WATCH_KEY } from './terminationRecord.js';

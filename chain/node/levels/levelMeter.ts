@@ -1,6 +1,7 @@
 // Measures the service levels of other validators that no block time shows, by what reaches this one: votes, cosignatures and answers; each hour it states what was missed (agreement 6).
 import { isDeepStrictEqual } from 'node:util';
 import { LRUCache } from 'lru-cache';
+import { HOUR_MS } from '../../../api/durations.js';
 import { reasonOf } from '../../../api/reasonOf.js';
 import type { Ed25519KeyPair } from '../../../crypto/ed25519.js';
 import { faulty } from '../../../receipts/quorum.js';
@@ -10,7 +11,6 @@ import { STATED_LEVELS, type StatedLevel } from '../../courtTypes.js';
 import { LIMITS } from '../../ledger/court/levelStatements.js';
 import { agreedParameters } from '../../ledger/parameters/parameters.js';
 import { protocolAt } from '../../ledger/protocol/protocol.js';
-import { HOUR_MS } from '../../ledger/rewards/participants.js';
 import { Overlay } from '../../ledger/state.js';
 import { stateKeys } from '../../types.js';
 import { receiptBundle } from '../api/receiptRoutes.js';

@@ -1,6 +1,7 @@
 // One connection to another validator: Noise XX handshake, then encrypted records; pings, rekeying, back-pressure.
 import { performance } from 'node:perf_hooks';
 import type { Socket } from 'node:net';
+import { HOUR_MS } from '../../../api/durations.js';
 import { createNoise, NoiseError, type CipherState, type Noise } from '../../../crypto/noiseXX.js';
 import type { Validator } from '../../../receipts/types.js';
 import { TURN_MS } from '../turnMs.js';
@@ -21,7 +22,7 @@ export interface LinkTimings {
   deadAfter: number;
   rekeyEvery: number;
 }
-export const LINK_TIMINGS: LinkTimings = { connect: 2_000, handshake: 5_000, pingEvery: 2_500, pongWithin: 1_000, deadAfter: 10_000, rekeyEvery: 3_600_000 };
+export const LINK_TIMINGS: LinkTimings = { connect: 2_000, handshake: 5_000, pingEvery: 2_500, pongWithin: 1_000, deadAfter: 10_000, rekeyEvery: HOUR_MS };
 
 /** X25519 key and nothing else: what the first message of an honest initiator measures. */
 const FIRST_MESSAGE_BYTES = 32;

@@ -2,6 +2,7 @@
 import { X509Certificate, generateKeyPairSync } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { DAY_MS } from '../../../api/durations.js';
 import { issueCertificate, makeAuthority, type PemPair } from './certificates.js';
 import { certificateSubjects, type Authority, type Issued } from './subjects.js';
 
@@ -14,7 +15,7 @@ export interface Pki {
   serviceAccountPublic: string;
 }
 
-const RENEW_BEFORE_MS = 30 * 86_400_000;
+const RENEW_BEFORE_MS = 30 * DAY_MS;
 const AUTHORITIES: readonly Authority[] = ['cluster', 'etcd'];
 
 export function pkiFiles(folder: string): Pki {
