@@ -118,12 +118,11 @@ describe('a transaction of a form that protocol version 2 brought', () => {
     ['the name of a tenant', () => chain.sign('operator', 'tenant.assign', samplePayloads['tenant.assign']())],
   ];
 
-  it.each(ofVersion2)('is neither taken nor proposed under version 1: %s', (_name, sign) => {
+  it.each(ofVersion2)('is neither taken nor proposed under version 1, and makes a block invalid: %s', (_name, sign) => {
     const raw = sign();
     expect(check(raw)).toMatchObject({ code: 'TooNew' });
     expect(select([raw])).toMatchObject({ transactions: [], dropped: [{ error: { code: 'TooNew' } }] });
-    // Chains have such blocks from before.
-    expect(() => chain.execute([raw])).not.toThrow();
+    expect(() => chain.execute([raw])).toThrow(expect.objectContaining({ code: 'TooNew', field: 'transactions[0]' }));
     chain = new ReadyChain({}, testGenesis({ protocol: 2 }));
     expect([check(raw), select([raw]).transactions]).toMatchObject([{ raw }, [raw]]);
   });

@@ -9,7 +9,6 @@ import { LedgerError, Refusal } from './ledgerError.js';
 import { operationKind } from './operations.js';
 import { parametersIn } from './parameters/parameters.js';
 import { policyPointer, policySetAt } from './policySet/policySet.js';
-import { prematurity } from './protocol/newForms.js';
 import type { IsKnown } from './seen/seenTransactions.js';
 import { Overlay, recordAt, type StateReader } from './state.js';
 import type { ReadTransaction } from './transactionReader.js';
@@ -32,7 +31,7 @@ export interface CheckContext {
  */
 export function checkTransaction(reader: StateReader, read: ReadTransaction, context: CheckContext): LedgerError | undefined {
   const { genesis, height, isKnown } = context;
-  const invalid = invalidity(read, { reader, chainId: genesis.chainId, height, isKnown }) ?? prematurity(reader, height, read.transaction.body);
+  const invalid = invalidity(read, { reader, chainId: genesis.chainId, height, isKnown });
   if (invalid) return invalid;
   try {
     mustBeTaken(reader, read, context);

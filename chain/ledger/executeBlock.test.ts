@@ -249,6 +249,7 @@ describe('roles', () => {
   const actors: Actor[] = ['operator', 'webhook', 'node-operator', 'bank', 'visitor'];
   const types = Object.keys(samplePayloads) as (keyof typeof samplePayloads)[];
   it.each(types)('%s is only for whom the table names', (type) => {
+    chain = new TestChain(testGenesis({ protocol: 2 }));
     const { roles } = operationKind(type);
     const allowed: readonly string[] = roles === 'anybody' ? actors.map((actor) => (actor === 'bank' ? 'party' : actor)) : roles;
     expect(allowed.length).toBeGreaterThan(0);

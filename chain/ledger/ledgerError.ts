@@ -2,7 +2,7 @@
 
 /** Faults of the transaction itself: it leaves no receipt, and a block that holds it is invalid. */
 export type InvalidCode =
-  'TooLarge' | 'NotJson' | 'NotCanonical' | 'Malformed' | 'WrongChain' | 'BadSignature' | 'Expired' | 'TooFarAhead' | 'Duplicate' | 'UnknownSender';
+  'TooLarge' | 'NotJson' | 'NotCanonical' | 'Malformed' | 'WrongChain' | 'BadSignature' | 'Expired' | 'TooFarAhead' | 'Duplicate' | 'UnknownSender' | 'TooNew';
 
 /** Faults of a block, or of what the caller gave to execute it with. */
 export type BlockFaultCode = 'BadHeight' | 'BadTimestamp' | 'BlockTooLarge' | 'NotConserved' | 'MissingState' | 'UnsupportedProtocol';
@@ -100,7 +100,7 @@ export type RefusalCode =
 export class LedgerError extends Error {
   override readonly name = 'LedgerError';
   constructor(
-    readonly code: InvalidCode | BlockFaultCode | RefusalCode | 'TooNew' | 'InternalError',
+    readonly code: InvalidCode | BlockFaultCode | RefusalCode | 'InternalError',
     message: string,
     readonly field?: string,
     options?: ErrorOptions,

@@ -1,7 +1,6 @@
 // What a proposer puts into its block: in the order given, only what every validator will accept, as much as fits.
 import type { Genesis } from '../types.js';
 import { LedgerError } from './ledgerError.js';
-import { prematurity } from './protocol/newForms.js';
 import type { IsKnown } from './seen/seenTransactions.js';
 import type { StateReader } from './state.js';
 import type { TransactionReader } from './transactionReader.js';
@@ -31,7 +30,7 @@ export function selectTransactions(reader: StateReader, candidates: Iterable<str
   for (const raw of candidates) {
     if (selection.transactions.length >= maxBlockTransactions) break;
     const read = transactionReader.read(raw);
-    const error = read instanceof LedgerError ? read : (invalidity(read, validity) ?? prematurity(reader, height, read.transaction.body));
+    const error = read instanceof LedgerError ? read : invalidity(read, validity);
     if (error || read instanceof LedgerError) {
       selection.dropped.push({ raw, error: error! });
       continue;

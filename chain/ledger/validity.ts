@@ -1,6 +1,7 @@
 // Whether a transaction may stand in a block of a given height: what proposers leave out, and what makes another's block invalid.
 import { MAX_VALIDITY, stateKeys } from '../types.js';
 import { LedgerError } from './ledgerError.js';
+import { prematurity } from './protocol/newForms.js';
 import { protocolAt } from './protocol/protocol.js';
 import type { IsKnown } from './seen/seenTransactions.js';
 import type { StateReader } from './state.js';
@@ -40,5 +41,5 @@ export function invalidity(
     return new LedgerError('UnknownSender', `account ${LEDGER_ACTOR} stands for the ledger itself, and sends nothing; use a key of your own`, 'body.sender');
   if (reader.get(stateKeys.account(body.sender)) === undefined)
     return new LedgerError('UnknownSender', `there is no account ${body.sender} on chain "${chainId}"; use a key of its genesis`, 'body.sender');
-  return undefined;
+  return prematurity(reader, height, body);
 }

@@ -19,6 +19,7 @@ import { BPI, keyOf } from '../testing/testGenesis.js';
 const PEOPLE = ['bank', 'processor', 'operator', 'node-operator', 'owner-a', 'visitor'] as const;
 const GB = 1_000_000_000;
 const of = (name: string) => keyOf(name).publicKey;
+const isNew = ({ genesis }: GovernedChain) => genesis.protocol === 2;
 
 function all<T>(chain: GovernedChain, prefix: string): T[] {
   return [...chain.state.list(prefix)].map(([, text]) => JSON.parse(text) as T);
@@ -51,7 +52,7 @@ const step: fc.Arbitrary<Step> = fc.record({ what: fc.nat(), who: fc.constantFro
 const contents = (chain: GovernedChain, { whom, amount }: Step): ProposalContent[] => [
   { kind: 'EconomicParameter', changes: { proposalDeposit: (amount % 20) * BPI, caseDeposit: (amount % 30) * BPI, arbitratorBond: (amount % 200) * BPI }, height: 1 },
   { kind: 'EconomicParameter', changes: { schedulingFee: amount, receiptFee: amount % 100, workloadStorageFee: amount * 100 }, height: chain.nextHeight + (amount % 20) },
-  { kind: 'AccountRoles', account: of(`heir of ${whom}`), roles: ['node-operator', 'operator'], replaces: of(whom) },
+  ...(isNew(chain) ? [{ kind: 'AccountRoles', account: of(`heir of ${whom}`), roles: ['node-operator', 'operator'], replaces: of(whom) } satisfies ProposalContent] : []),
   { kind: 'Termination', cause: amount % 2 === 0 ? 'voluntary' : 'legalProhibition' },
 ];
 
@@ -61,7 +62,7 @@ let pods = 0;
 
 const acts: ((chain: GovernedChain, step: Step) => unknown)[] = [
   (chain, { who, whom, amount }) => chain.run(who, 'stake.bond', { account: of(whom), name: whom, amount: amount * BPI }),
-  (chain, { who, whom, amount }) => chain.run(who, 'account.transfer', { account: of(whom), amount: amount * BPI }),
+  (chain, { who, whom, amount }) => isNew(chain) && chain.run(who, 'account.transfer', { account: of(whom), amount: amount * BPI }),
   (chain, { who, amount }) => chain.run(who, 'stake.unbond', { amount: amount * BPI }),
   (chain, { who, amount }) => chain.run(who, 'mesh.open', { amount: amount * BPI }),
   (chain, { whom, pick }) => chain.run('operator', 'mesh.settle', { caller: of(whom), calls: pick * 1_000 }),
@@ -75,8 +76,8 @@ const acts: ((chain: GovernedChain, step: Step) => unknown)[] = [
     if (code === 'Proposed' && one.amount % 4 > 0) chain.vote(transactionId, [0, 1, 2]);
   },
   (chain, { whom, amount, pick }) => {
-    if (pick % 3 === 0) chain.run('operator', 'tenant.assign', { namespace: 'payments', account: of(whom) });
-    if (pick % 3 === 0) chain.run(whom, 'tenant.agree', { namespace: 'payments', pays: true });
+    if (isNew(chain) && pick % 3 === 0) chain.run('operator', 'tenant.assign', { namespace: 'payments', account: of(whom) });
+    if (isNew(chain) && pick % 3 === 0) chain.run(whom, 'tenant.agree', { namespace: 'payments', pays: true });
     const name = `pod-${(pods += 1)}`;
     const storageBytes = amount % 2 === 0 ? 0 : (amount % 50) * GB;
     chain.admit(name, { pod: { ...podFacts(name).pod!, storageBytes } });
@@ -100,7 +101,7 @@ const acts: ((chain: GovernedChain, step: Step) => unknown)[] = [
   (chain, { who, pick }) => {
     const found = nth(all<ProposalRecord>(chain, 'proposal/').filter(({ state }) => state !== 'Failed' && state !== 'Rejected'), pick);
     const payload = { category: 'Governance' as const, respondent: '', remedy: 'AnnulProposal' as const, subject: `proposal/${found?.id}`, amount: 0, claim: 'a test', evidence: [] };
-    if (found && chain.genesis.protocol === 2) chain.run(who, 'case.open', payload);
+    if (found && isNew(chain)) chain.run(who, 'case.open', payload);
   },
   // A service level that was missed is a case without a panel.
   (chain, { pick }) => [1, 2].forEach((other) => void chain.asValidator((pick + other) % 4, 'level.state', { level: 'storage_time', respondent: VALIDATOR_KEYS[pick % 4]!.publicKey, ms: 9_000 })),

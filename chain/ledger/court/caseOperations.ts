@@ -67,17 +67,25 @@ function mustFit(state: Overlay, block: BlockContext, opening: Open['payload'], 
   if (respondent === claimant) throw new Refusal('InvalidCase', 'respondent is the claimant; nobody has a dispute with itself');
   if (respondent !== NETWORK) accountOf(state, respondent);
   mustNotBeReplaced(state, 'respondent', respondent);
-  const { about, against } = ASKS[remedy];
+  const { about } = ASKS[remedy];
   if (!subject.startsWith(about)) throw new Refusal('InvalidCase', `subject "${subject}": ${remedy} is about ${about}<id>`);
-  if (against !== 'either' && (against === 'network') !== (respondent === NETWORK))
-    throw new Refusal('InvalidCase', `respondent "${respondent}": ${remedy} is against ${against === 'network' ? 'the network, which has no account here' : 'an account'}`);
+  const fault = respondentFault(opening, protocolAt(state, block.height));
+  if (fault) throw new Refusal('InvalidCase', `respondent "${respondent}": ${fault}`);
   if ((remedy === 'Compensation') !== amount > 0) throw new Refusal('InvalidCase', `amount ${amount}: Compensation claims µBPI, nothing else does`);
   mustBeAbout[remedy](state, block, opening, claimant);
 }
 
-/** Else it would be judged, and taken, in the absence of its owner. */
+function respondentFault({ remedy, respondent }: Open['payload'], protocol: number): string | undefined {
+  const isNetwork = respondent === NETWORK;
+  if (protocol < 2) return isNetwork === (remedy === 'ReverseSlash') ? undefined : 'only ReverseSlash has none, for there it is the ledger that took';
+  const { against } = ASKS[remedy];
+  if (against === 'either' || isNetwork === (against === 'network')) return undefined;
+  return `${remedy} is against ${isNetwork ? 'an account' : 'the network, which has no account here'}`;
+}
+
+/** Since version 2. Else it would be judged, and taken, in the absence of its owner. */
 function mustBeItsOwn(state: Overlay, block: BlockContext, { subject, respondent }: Open['payload']): void {
-  if (accountBehind(state, block, subject) !== respondent) throw new Refusal('InvalidCase', `subject "${subject}": is not of account ${respondent}, the respondent`);
+  if (protocolAt(state, block.height) >= 2 && accountBehind(state, block, subject) !== respondent) throw new Refusal('InvalidCase', `subject "${subject}": is not of account ${respondent}, the respondent`);
 }
 
 const agreementOf = (state: Overlay, subject: string) => state.read<AgreementRecord>(stateKeys.agreement(subject.slice('agreement/'.length)));
@@ -150,12 +158,11 @@ function reveal({ payload: { caseId, ballot }, body: { sender }, state, block }:
   });
 }
 
-/** With the network any validator does, but the one that the case is about; in version 1 also that one, where the ledger itself is the claimant. Since version 2, with one party to an agreement so do the others, but the claimant; and so does one that is awarded less than it claims. */
+/** Since version 2. With the network any validator does, but the one that the case is about. With one party to an agreement so do the others, but the claimant; and so does one that is awarded less than it claims. */
 function losesToo(state: Overlay, block: BlockContext, { claimant, respondent, remedy, subject, amount, decisions }: CaseRecord, { loser, sender }: { loser: string; sender: string }): boolean {
-  const isNew = protocolAt(state, block.height) >= 2;
-  if (sender === claimant) return isNew && remedy === 'Compensation' && decisions.at(-1)!.award < amount;
-  if (loser === NETWORK) return !(isNew && sender === respondent) && isValidatorInForce(state, block, sender);
-  return isNew && remedy === 'TerminateAgreement' && loser === respondent && partiesOf(state, subject).some(({ publicKey }) => publicKey === sender);
+  if (sender === claimant) return remedy === 'Compensation' && decisions.at(-1)!.award < amount;
+  if (loser === NETWORK) return sender !== respondent && isValidatorInForce(state, block, sender);
+  return remedy === 'TerminateAgreement' && loser === respondent && partiesOf(state, subject).some(({ publicKey }) => publicKey === sender);
 }
 
 function appeal({ payload: { caseId, grounds }, body: { sender }, state, block }: Operation<'case.appeal'>): Effect {
@@ -164,8 +171,9 @@ function appeal({ payload: { caseId, grounds }, body: { sender }, state, block }
   if (tier >= LAST_TIER) throw new Refusal('TooLate', `case ${caseId} was decided in the last tier`);
   const loser = decision === 'Upheld' ? record.respondent : record.claimant;
   const isNew = protocolAt(state, block.height) >= 2;
-  if (sender !== loser && !losesToo(state, block, record, { loser, sender }))
-    throw new Refusal('NotPermitted', `case ${caseId} was ${decision}; only ${loser === NETWORK ? 'a validator in force, for the network' : `account ${loser}`}, against whom it went, can appeal`);
+  const forNetwork = isNew ? 'a validator in force, for the network' : 'nobody';
+  if (sender !== loser && !(isNew && losesToo(state, block, record, { loser, sender })))
+    throw new Refusal('NotPermitted', `case ${caseId} was ${decision}; only ${loser === NETWORK ? forNetwork : `account ${loser}`}, against whom it went, can appeal`);
   const deposit = block.parameters.caseDeposit * 2 ** (tier + 1);
   // Since version 2 what was taken for the award pays for the appeal against it.
   const fromHeld = isNew && sender === record.respondent ? Math.min(record.held, deposit) : 0;

@@ -38,7 +38,8 @@ it.each([1, 2])('money that a court moves comes to an end, by the rules of versi
     fc.property(fc.array(history, { minLength: 1, maxLength: 3 }), (histories) => {
       const chain = new GovernedChain(governedGenesis({ protocol }));
       chain.registerArbitrators(ARBITRATORS);
-      for (const one of histories) live(chain, one);
+      // Version 1 knows no claim against the network.
+      for (const one of histories) live(chain, protocol === 1 && one.respondent === '' ? { ...one, respondent: 'operator' } : one);
       for (let i = 0; i < 8; i++) chain.pass(7 * DAY);
       const open = [...chain.state.list('case/')].map(([, text]) => JSON.parse(text) as CaseRecord).filter(({ state }) => state !== 'Closed');
       expect(open.map(({ state }) => state)).toEqual([]);

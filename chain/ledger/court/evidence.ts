@@ -17,7 +17,7 @@ import type { Overlay } from '../state.js';
 import { NETWORK } from './liabilityCap.js';
 
 const MAX_EVIDENCE = 64;
-/** Of one account, and of all who are no party: so that nobody fills a case of others before its parties are heard. */
+/** Since version 2, of one account, and of all who are no party: so that nobody fills a case of others before its parties are heard. */
 const MAX_EACH = 16;
 const MAX_OF_OTHERS = 32;
 /** Before the case was opened. */
@@ -30,19 +30,19 @@ export function fileEvidence(state: Overlay, block: BlockContext, filing: Filing
   const hash = evidence.type === 'commitment' ? evidence.hash : sha256OfJson(evidence);
   if (filing.evidence.some((known) => known.hash === hash && known.type === evidence.type))
     throw new Refusal('DuplicateEvidence', `evidence ${hash} was filed in this case already`);
-  mustHaveRoom(state, block, filing, by);
+  if (filing.evidence.length >= MAX_EVIDENCE) throw new Refusal('LimitReached', `a case has at most ${MAX_EVIDENCE} pieces of evidence`);
+  if (protocolAt(state, block.height) >= 2) mustHaveShare(state, block, filing, by);
   const shows = verified(state, block, filing, evidence);
   return [...filing.evidence, { type: evidence.type, hash, by, height: block.height, shows }];
 }
 
-/** Since version 2 validators file for the network, where it is a party: all of them together have its places, of which the faulty ones cannot take all. Throws Refusal 'LimitReached'. */
-function mustHaveRoom(state: Overlay, block: BlockContext, { evidence, claimant, respondent }: Filing, by: string): void {
+/** Validators file for the network, where it is a party: all of them together have its places, of which the faulty ones cannot take all. Throws Refusal 'LimitReached'. */
+function mustHaveShare(state: Overlay, block: BlockContext, { evidence, claimant, respondent }: Filing, by: string): void {
   const isParty = (account: string) => account === claimant || account === respondent;
-  const validators = isParty(NETWORK) && protocolAt(state, block.height) >= 2 ? validatorsInForce(state, block).map(({ ed25519PublicKey }) => ed25519PublicKey) : [];
+  const validators = isParty(NETWORK) ? validatorsInForce(state, block).map(({ ed25519PublicKey }) => ed25519PublicKey) : [];
   const sideOf = (account: string) => (!isParty(account) && validators.includes(account) ? NETWORK : account);
   const side = sideOf(by);
   const full = (most: number, whose: string) => new Refusal('LimitReached', `a case has at most ${most} pieces of evidence ${whose}`);
-  if (evidence.length >= MAX_EVIDENCE) throw full(MAX_EVIDENCE, 'in all');
   const most = Math.max(1, Math.floor(MAX_EACH / (faulty(validators.length) + 1)));
   if (side !== by && evidence.filter((one) => one.by === by).length >= most) throw full(most, 'of one validator, for the network');
   if (evidence.filter((one) => sideOf(one.by) === side).length >= MAX_EACH) throw full(MAX_EACH, side === by ? 'of one account' : 'of the validators, for the network');

@@ -4,7 +4,7 @@ import type { SlashRecord } from '../../economyTypes.js';
 import type { InvalidBlocksRecord, ProofRecord } from '../../evidenceTypes.js';
 import { stateKeys, type AccountRecord } from '../../types.js';
 import { validatorsHash } from '../../../receipts/validatorSet.js';
-import { GovernedChain, VALIDATOR_KEYS } from '../testing/governedChain.js';
+import { GovernedChain, governedGenesis, VALIDATOR_KEYS } from '../testing/governedChain.js';
 import { proposalOf, signedBy } from '../testing/testEvidence.js';
 import { validators } from '../testing/testGenesis.js';
 import { addSet } from '../validators/validatorSets.js';
@@ -15,7 +15,7 @@ const PROPOSER = 2;
 const key = VALIDATOR_KEYS[PROPOSER]!.publicKey;
 let chain: GovernedChain;
 beforeEach(() => {
-  chain = new GovernedChain();
+  chain = new GovernedChain(governedGenesis({ protocol: 2 }));
   for (let i = 0; i < 4; i++) chain.pass(1_000);
 });
 

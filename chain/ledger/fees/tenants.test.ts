@@ -1,6 +1,6 @@
 // Fees of what runs in a namespace are its tenant's (4.2), who was named and agreed; nobody else's.
 import { beforeEach, expect, it } from 'vitest';
-import { GovernedChain } from '../testing/governedChain.js';
+import { GovernedChain, governedGenesis } from '../testing/governedChain.js';
 import { uidOf } from '../testing/samplePayloads.js';
 import { BPI, keyOf } from '../testing/testGenesis.js';
 import { leaseOf } from './leases.js';
@@ -8,7 +8,7 @@ import { Overlay } from '../state.js';
 
 let chain: GovernedChain;
 beforeEach(() => {
-  chain = new GovernedChain();
+  chain = new GovernedChain(governedGenesis({ protocol: 2 }));
 });
 const bank = keyOf('bank').publicKey;
 const namespace = 'payments';

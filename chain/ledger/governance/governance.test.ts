@@ -160,6 +160,7 @@ describe('nodes', () => {
   });
 
   it('a validator goes by the signatures of a quorum alone only when its own is among them', () => {
+    chain = new GovernedChain(governedGenesis({ protocol: 2 }));
     const { hash: expectedSetHash, since: expectedSince } = latestSet(chain.state);
     const remove = [VALIDATOR_KEYS[3]!.publicKey];
     const change = { expectedSetHash, expectedSince, add: [], remove, reason: 'a test' };
@@ -300,7 +301,7 @@ describe('roles', () => {
 
   it('wait for version 2', () => {
     chain = new GovernedChain();
-    expect(chain.propose({ kind: 'AccountRoles', account: lost, roles: ['operator'] })).toMatchObject({ code: 'InvalidProposal', reason: expect.stringContaining('version 2') as string });
+    expect(() => chain.propose({ kind: 'AccountRoles', account: lost, roles: ['operator'] })).toThrow('is of protocol version 2');
   });
 });
 

@@ -10,7 +10,7 @@ const verifier = 'visitor';
 const chainWith = (identityRequired: number): GovernedChain => {
   const { accounts, economy } = governedGenesis();
   return new GovernedChain(
-    governedGenesis({ accounts: accounts.map((one) => (one.name === verifier ? { ...one, roles: ['identity'] } : one)), economy: { ...economy!, parameters: { identityRequired } } }),
+    governedGenesis({ protocol: 2, accounts: accounts.map((one) => (one.name === verifier ? { ...one, roles: ['identity'] } : one)), economy: { ...economy!, parameters: { identityRequired } } }),
   );
 };
 let chain: GovernedChain;

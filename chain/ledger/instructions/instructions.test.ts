@@ -80,9 +80,8 @@ it.each([[1, 0], [2, 1]])('by version %i, what is done for its signer is in %i h
 });
 
 it.each([[1, 'Proposed'], [2, 'BadInstruction']])('by version %i, one that seems to be the ledger’s own is %s: anybody can sign for its key', (protocol, code) => {
-  chain = new GovernedChain(governedGenesis({ protocol }));
-  chain.run('bank', 'stake.bond', { account: LEDGER_ACTOR, name: 'ledger', amount: 1 });
-  chain.run('bank', 'account.transfer', { account: LEDGER_ACTOR, amount: 20 * BPI });
+  const ledger = { name: 'ledger', publicKey: LEDGER_ACTOR, roles: ['validator' as const], balance: 20 * BPI, stake: 1 };
+  chain = new GovernedChain(governedGenesis({ protocol, accounts: [...governedGenesis().accounts, ledger] }));
   const points = ['01'.padEnd(64, '0'), `ec${'ff'.repeat(30)}7f`, '0'.repeat(64), '80'.padStart(64, '0')];
   const forgeries = [1, 2, 3, 4, 5, 6, 7, 8].flatMap((serial) => points.map((point) => ({ ...proposal(serial), signer: LEDGER_ACTOR, signature: point + '0'.repeat(64) }) as SignedInstruction));
   expect(carry(forgeries.find((one) => isSignedBySigner(chain.genesis.chainId, one))!).code).toBe(code);

@@ -7,6 +7,8 @@ let chain: ReadyChain;
 beforeEach(() => {
   chain = new ReadyChain();
 });
+/** That takes `asOf`. */
+const dating = () => new ReadyChain({}, testGenesis({ protocol: 2 }));
 const node = (name: string) => chain.record<NodeRecord>(stateKeys.node(name))!;
 const beat = (...nodes: string[]) => chain.run('node-operator', 'node.beat', { nodes });
 const lose = (actor: 'operator' | 'node-operator', name: string, timestamp?: number) => chain.run(actor, 'node.lost', { name, reason: 'its kubelet is gone' }, timestamp);
@@ -35,18 +37,21 @@ describe('node.lost', () => {
     [0, 'Lost'],
     [1, 'Stale'],
   ])('that has waited %i ms more than a block and a silence take is %s', (more, code) => {
+    chain = dating();
     const { timestamp: asOf } = chain.header;
     const time = asOf + testGenesis().consensus.blockTimeMs + NODE_SILENT_MS + more;
     expect(chain.run('node-operator', 'node.lost', { name: 'eu-1', reason: '', asOf }, time)).toMatchObject({ code });
     expect(node('eu-1').lost !== undefined).toBe(code === 'Lost');
   });
   it('follows from silence also where each block takes longer than that', () => {
+    chain = dating();
     beat('eu-1');
     chain.commit([], chain.nextTime + 20_000);
     const { timestamp: asOf } = chain.header;
     expect(chain.run('operator', 'node.lost', { name: 'eu-1', reason: '', asOf }, asOf + 20_000)).toMatchObject({ code: 'Lost' });
   });
   it('does not follow from a stall that came after it was said, and after the node was back', () => {
+    chain = dating();
     beat('eu-1');
     chain.commit([], chain.nextTime + NODE_SILENT_MS);
     const { timestamp: asOf } = chain.header;

@@ -138,6 +138,7 @@ describe('node.report', () => {
   });
 
   it('leaves to other pods of the cluster what they hold, which is no fault of the commitment', () => {
+    chain = new TestChain(testGenesis({ protocol: 2 }));
     commit();
     const others = { cpuMillis: 1_500, memoryBytes: 0, storageBytes: 0, pods: 10 };
     expect(chain.run('operator', 'node.report', nodeReport('eu-1', { allocatable: measured, others }))).toMatchObject({ code: 'Reported' });
@@ -149,13 +150,14 @@ describe('node.report', () => {
   });
 
   it('finds devices that were committed and are not there', () => {
+    chain = new TestChain(testGenesis({ protocol: 2 }));
     commit('eu-1', { extended: { 'nvidia.com/gpu': 8 } });
     expect(chain.run('operator', 'node.report', nodeReport('eu-1', { allocatable: { ...measured, extended: { 'nvidia.com/gpu': 1 } } }))).toMatchObject({ code: 'Overcommitted', reason: expect.stringContaining('8 nvidia.com/gpu and has 1') as string });
     expect(node()!.capacity.extended).toEqual({ 'nvidia.com/gpu': 1 });
   });
 
   it('takes other pods still, when devices have gone that were given away', () => {
-    const ready = new ReadyChain();
+    const ready = new ReadyChain({}, testGenesis({ protocol: 2 }));
     const gpus = (count: number) => ({ allocatable: { ...measured, extended: { 'nvidia.com/gpu': count } } });
     ready.run('node-operator', 'node.commit', nodeCommit('eu-1', { extended: { 'nvidia.com/gpu': 1 } }));
     ready.run('operator', 'node.report', nodeReport('eu-1', gpus(1)));

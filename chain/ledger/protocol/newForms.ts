@@ -1,4 +1,4 @@
-// Transactions of a form that version 1 does not know: a program from before it would refuse their whole block, so no validator takes or proposes one until version 2 is in force.
+// Transactions of a form that version 1 does not know: a program from before it refuses their whole block, and so does this one until version 2 is in force.
 import type { Payloads, TransactionBody, TransactionType } from '../../types.js';
 import { LedgerError } from '../ledgerError.js';
 import type { StateReader } from '../state.js';
@@ -28,7 +28,6 @@ const isNew: { readonly [T in TransactionType]?: (payload: Payloads[T]) => boole
 const isOfVersion2 = ({ type, payload }: Pick<TransactionBody, 'type' | 'payload'>): boolean =>
   'asOf' in payload || ((isNew[type] as ((payload: unknown) => boolean) | undefined)?.(payload) ?? false);
 
-/** Blocks that hold one all the same stay valid: chains that were made before this was asked do. */
 export function prematurity(state: Pick<StateReader, 'get'>, height: number, body: TransactionBody): LedgerError | undefined {
   if (!isOfVersion2(body) || protocolAt(state, height) >= 2) return undefined;
   return new LedgerError('TooNew', `this ${body.type} is of protocol version 2, which is not in force; vote for it first, as a SecurityPatch`, 'body.payload');

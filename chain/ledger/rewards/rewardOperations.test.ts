@@ -29,9 +29,12 @@ describe('node.heartbeat', () => {
   });
 });
 
-describe('participation.report', () => {
+describe.each([1, 2])('participation.report, by version %i', (protocol) => {
+  beforeEach(() => {
+    chain = new GovernedChain(governedGenesis({ protocol }));
+  });
   const report = (header: BlockHeader, certificate = testCertificate(validators, header, [0, 1, 2])) =>
-    chain.asValidator(0, 'participation.report', { certificates: [{ certificate }] }).code;
+    chain.asValidator(0, 'participation.report', { certificates: [protocol === 1 ? { header, certificate } : { certificate }] }).code;
 
   it('credits nobody whom the bitmap names and who has not signed', () => {
     const { header } = chain;

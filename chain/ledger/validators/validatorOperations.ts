@@ -26,7 +26,7 @@ function change({ id, payload, state, block }: Operation<'validators.change'>): 
   changedSet(latest.set, payload);
   mustQualify(state, block, payload.add);
   mustBeSigned(block.genesis.chainId, latest.set, payload);
-  if (block.genesis.economy) mustAgreeToGo(state, payload);
+  if (block.genesis.economy && protocolAt(state, block.height) >= 2) mustAgreeToGo(state, payload);
   mustProvePossession(payload.add);
   const { since, hash, size, added, removed } = enactChange(state, block, id, payload);
   const what = [added.length > 0 ? `${added.join(', ')} come` : '', removed.length > 0 ? `${removed.join(', ')} go` : ''].filter(Boolean).join(', ');
@@ -58,7 +58,7 @@ export function enactChange(state: Overlay, block: BlockContext, id: string, { a
     ...add.map(({ ed25519PublicKey, endpoint }) => [ed25519PublicKey, endpoint] as const),
   ]);
   addSet(state, { since, hash, set, endpoints, changedBy: id });
-  for (const { ed25519PublicKey } of add) takeBackRemoval(state, `validator/${ed25519PublicKey}`);
+  if (protocolAt(state, block.height) >= 2) for (const { ed25519PublicKey } of add) takeBackRemoval(state, `validator/${ed25519PublicKey}`);
   const removed = latest.set.validators.filter(({ ed25519PublicKey }) => left.has(ed25519PublicKey)).map(({ address }) => address);
   return { since, hash, size: set.validators.length, added: add.map(({ address }) => address), removed };
 }
@@ -108,7 +108,7 @@ function mustBeSigned(chainId: string, { validators, quorumPercent }: ValidatorS
   if (forged >= 0) throw new Refusal('BadSetSignature', `signatures[${forged}].signature is not by ${signatures[forged]!.validator} over this change`);
 }
 
-/** Agreement 5.2, node_removal: against its will a validator goes by a vote that shows its offences, or by the court. One without an account has no stake that could show any. */
+/** Agreement 5.2, node_removal, since version 2: against its will a validator goes by a vote that shows its offences, or by the court. One without an account has no stake that could show any. */
 function mustAgreeToGo(state: Overlay, { remove, signatures }: ValidatorsChange): void {
   const unwilling = remove.findIndex((key) => !signatures.some(({ validator }) => validator === key) && state.get(stateKeys.account(key)) !== undefined);
   if (unwilling >= 0)

@@ -7,7 +7,6 @@ import { accountOf } from '../../accounts/money.js';
 import { takeOver } from '../../accounts/succession.js';
 import { Refusal } from '../../ledgerError.js';
 import type { BlockContext } from '../../operation.js';
-import { protocolAt } from '../../protocol/protocol.js';
 import { validatorsInForce } from '../../staking/validatorsInForce.js';
 import type { Overlay } from '../../state.js';
 import { latestSet } from '../../validators/validatorSets.js';
@@ -16,7 +15,6 @@ import { letOwnerReturn } from '../removals.js';
 type Content = ProposalContent<'AccountRoles'>;
 
 function check(state: Overlay, block: BlockContext, { account, replaces }: Content): void {
-  if (protocolAt(state, block.height) < 2) throw new Refusal('InvalidProposal', 'content.kind: AccountRoles is of protocol version 2; vote for that first, as a SecurityPatch');
   accountOf(state, replaces ?? account);
   // What it had is with its heir, who would keep it, and lose whatever bars the old key.
   if (replaces !== undefined) mustNotBeReplaced(state, 'content.replaces', replaces);

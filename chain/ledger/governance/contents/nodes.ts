@@ -9,7 +9,7 @@ import type { Overlay } from '../../state.js';
 import { changedSet } from '../../validators/changedSet.js';
 import { enactChange, mustBeReady } from '../../validators/validatorOperations.js';
 import { latestSet } from '../../validators/validatorSets.js';
-import { isRemoved, recordRemoval } from '../removals.js';
+import { isRemoved, recordRemoval, takeBackRemoval } from '../removals.js';
 
 const VALIDATOR = 'validator/';
 
@@ -20,6 +20,8 @@ function checkAddition(state: Overlay, block: BlockContext, { validator }: Propo
 
 function add(state: Overlay, block: BlockContext, { validator }: ProposalContent<'NodeAddition'>, id: string): string {
   const { since } = enactChange(state, block, id, { add: [validator], remove: [] });
+  // By version 1 only a vote takes a removal back.
+  if (protocolAt(state, block.height) < 2) takeBackRemoval(state, VALIDATOR + validator.ed25519PublicKey);
   return `${validator.address} is a validator from block ${since} on`;
 }
 
