@@ -34,6 +34,7 @@ const answersIn = (faults: readonly Fault[]): number => faults.filter(({ kind })
 export class Validators {
   readonly #hedges = new Gate(HEDGES_AT_ONCE);
   readonly #line = new Line();
+  readonly #learning = new Map<Endpoint, Promise<void>>();
 
   constructor(
     readonly pool: EndpointPool,
@@ -80,7 +81,7 @@ export class Validators {
     const began = performance.now();
     try {
       const body = bodyOf(await endpoint.transport.request({ path, timeoutMs: Math.min(timeoutMs, this.timing.requestMs), signal, inflow, most }));
-      const value = await this.#readWithSets(endpoint, () => read(body), signal);
+      const value = await this.readWithSets(endpoint, () => read(body), signal);
       endpoint.answered(performance.now() - began);
       return value;
     } catch (error) {
@@ -105,7 +106,15 @@ export class Validators {
     this.sets.fillGaps(vouched);
   }
 
-  async #readWithSets<T>(endpoint: Endpoint, read: () => T, signal: AbortSignal | undefined): Promise<T> {
+  /** For the many submissions that a change of the set finds under way. */
+  #learnSetsOnce(endpoint: Endpoint): Promise<void> {
+    const learning = this.#learning.get(endpoint) ?? this.learnSets(endpoint).finally(() => this.#learning.delete(endpoint));
+    this.#learning.set(endpoint, learning);
+    return learning;
+  }
+
+  /** What `read` returns; where it throws UnknownSetError, once more with the sets that this validator shows. */
+  async readWithSets<T>(endpoint: Endpoint, read: () => T, signal?: AbortSignal): Promise<T> {
     try {
       return read();
     } catch (error) {
@@ -113,7 +122,7 @@ export class Validators {
       if (!(error instanceof UnknownSetError) || !this.pool.isAskedForSteps(endpoint, began)) throw error;
       try {
         // What it cannot prove by steps is not believed, whatever kept it from it.
-        await this.learnSets(endpoint, signal).catch((cause: unknown) => {
+        await (signal ? this.learnSets(endpoint, signal) : this.#learnSetsOnce(endpoint)).catch((cause: unknown) => {
           throw signal?.aborted || cause instanceof BehindError ? cause : error;
         });
         return read();

@@ -160,6 +160,27 @@ describe('submission', () => {
     expect((await submitted([network.validators[0]!, placed(network.validators[1]!, 0)])).acknowledgements).toHaveLength(2);
   });
 
+  it('learns of a set that no block has told of yet, by one question to each validator that acknowledges by it', async () => {
+    const { chain } = network;
+    const { set } = chain.validators;
+    const others = { ...set, validators: set.validators.slice(1) };
+    const change = testHeader(set, { height: 1, nextValidatorsHash: validatorsHash(others) });
+    const headers = new HeaderChain(chain.genesis);
+    headers.startAt(chain.blocks[0]!);
+    const staying = network.validators.slice(1);
+    const asked: number[] = [];
+    for (const [place, validator] of staying.entries()) {
+      validator.steps = [{ header: change, certificate: testCertificate(chain.validators, change, [0, 1, 2]), set: others }];
+      validator.tamper = (answer, where) => (where === '/v1/transactions' ? acknowledgement(() => ({ validator: place }))(answer) : (asked.push(place), answer));
+    }
+    const pool = new EndpointPool(staying.map(({ url }) => url), DEFAULT_TIMING);
+    const submitter = new Submitter(headers, new Validators(pool, headers.sets, DEFAULT_TIMING, silentLogger, new AbortController().signal), new PendingResults(), DEFAULT_TIMING, chain.account);
+    const submissions = await Promise.all(Array.from({ length: 20 }, () => submitter.submit('reconcile.report', report))).finally(() => pool.close());
+    expect(submissions.map(({ acknowledgements }) => acknowledgements.length)).toEqual(Array(20).fill(2));
+    expect(asked).toEqual([...new Set(asked)]);
+    expect(pool.endpoints.map(({ avoidedUntil }) => avoidedUntil)).toEqual([0, 0, 0]);
+  });
+
   it('does not count who has left the validator set', async () => {
     const { chain } = network;
     const { set } = chain.validators;

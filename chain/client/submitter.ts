@@ -12,8 +12,8 @@ import { ChainError, type Refusal } from './chainError.js';
 import type { Endpoint } from './endpointPool.js';
 import { faultOf } from './faults.js';
 import type { HeaderChain } from './headerChain.js';
-import { unverified } from './headerChain.js';
 import type { AccountKey } from './keyFile.js';
+import { UnknownSetError } from './knownSets.js';
 import { withTimeout, type PendingResults } from './pendingResults.js';
 import { mayYetAgree, PASSING, reasonOfMost } from './refusals.js';
 import type { Timing } from './timing.js';
@@ -116,12 +116,13 @@ export class Submitter {
     const refusals: Refusal[] = [];
     const order = [...all];
     const others = patient ? order.splice(needed) : [];
-    const silent = new Map([...this.#senders.values()].map(({ endpoint }) => [endpoint.url, `no answer within ${timeoutMs} ms`]));
+    const silent = new Map<string, string | undefined>([...this.#senders.values()].map(({ endpoint }) => [endpoint.url, undefined]));
     const decided = new AbortController();
     return new Promise<Acknowledgement[]>((resolve, reject) => {
       let pending = this.#senders.size;
-      const fail = (): void => reject(failure(type, transaction.id, { acknowledged: acknowledged.size, needed, refusals, silent, faulty }));
-      const timer = setTimeout(fail, timeoutMs);
+      const fail = (unheard: string): void =>
+        reject(failure(type, transaction.id, { acknowledged: acknowledged.size, needed, refusals, faults: [...silent].map(([endpoint, fault = unheard]) => ({ endpoint, fault })), faulty }));
+      const timer = setTimeout(() => fail(`no answer within ${timeoutMs} ms`), timeoutMs);
       const ask = (members: Member[]): void => {
         for (const member of members) void this.#persuade(member, transaction, decided.signal).then((answer) => count(member.endpoint.url, answer));
       };
@@ -140,7 +141,7 @@ export class Submitter {
         else askOthers();
         if ('refusal' in answer) refusals.push(answer.refusal);
         if (acknowledged.size >= needed) resolve([...acknowledged.values()]);
-        else if (acknowledged.size + pending < needed && !mayYetAgree(refusals, pending, faulty)) fail();
+        else if (acknowledged.size + pending < needed && !mayYetAgree(refusals, pending, faulty)) fail('not waited for');
       };
       ask(order);
     }).finally(() => decided.abort(DECIDED));
@@ -160,7 +161,7 @@ export class Submitter {
     try {
       const outcome = await sender.send(transaction);
       // One too many is not worth the 0.1 ms that its signature takes to check.
-      return decided.aborted ? { fault: 'late' } : this.#read(outcome);
+      return decided.aborted ? { fault: 'late' } : await this.validators.readWithSets(endpoint, () => this.#read(outcome));
     } catch (error) {
       this.validators.note(endpoint, 'POST /v1/transactions', error);
       return { fault: `${error instanceof ShapeError ? 'an answer of the wrong form: ' : ''}${faultOf(endpoint, error).fault}` };
@@ -171,7 +172,8 @@ export class Submitter {
     if (outcome.kind === 'refused') return { refusal: outcome.refusal };
     const { acknowledgement } = outcome;
     const set = this.chain.sets.recent.find((recent) => verifyAcknowledgement(this.chain.chainId, recent, acknowledgement));
-    if (!set) throw unverified(`an acknowledgement that validator ${acknowledgement.validator} did not sign`);
+    // Validators name their place in the next set from the last block of the former on, of which no block has told yet.
+    if (!set) throw new UnknownSetError('Unverified', `an acknowledgement that validator ${acknowledgement.validator} did not sign`);
     const by = set.validators[acknowledgement.validator]!.ed25519PublicKey;
     // Its promise binds nobody any more, and those that were voted out may have been for a reason.
     if (!this.chain.sets.latest.validators.some(({ ed25519PublicKey }) => ed25519PublicKey === by)) return { fault: 'it is no validator any more' };
@@ -183,13 +185,12 @@ interface Count {
   acknowledged: number;
   needed: number;
   refusals: Refusal[];
-  silent: Map<string, string>;
+  faults: { endpoint: string; fault: string }[];
   faulty: number;
 }
 
 /** More than f refusals hold one of an honest validator; what fewer say may be a lie. */
-function failure(type: string, id: string, { acknowledged, needed, refusals, silent, faulty }: Count): ChainError {
-  const faults = [...silent].map(([endpoint, fault]) => ({ endpoint, fault }));
+function failure(type: string, id: string, { acknowledged, needed, refusals, faults, faulty }: Count): ChainError {
   const refusal = reasonOfMost(refusals, faulty);
   // Each counts rates by itself: one that has not answered yet may take it.
   if (refusal && refusals.length > faulty)
