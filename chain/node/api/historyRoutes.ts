@@ -8,7 +8,7 @@ import type { HistoryEntry } from '../storage/blockStore.js';
 import { ApiError } from './apiError.js';
 import type { ApiContext } from './context.js';
 import type { LongReads, Steps } from './longReads.js';
-import { mustHaveHeader, mustHaveReceipt, pruned } from './pruned.js';
+import { mustHaveReceipt, pruned } from './pruned.js';
 import type { Parameter, Route } from './route.js';
 import { certified } from './stateRoutes.js';
 
@@ -66,7 +66,7 @@ export function historyRoutes(context: ApiContext, longReads: LongReads): Route[
     }
     const known = [beforePrevious, previous, inside[0]?.entry, next].find((entry) => entry !== undefined);
     const isWhole = known === undefined ? store.get(historyKey(scope)) === undefined : beforePrevious !== undefined || known.after.count === 1;
-    if (!isWhole) mustHaveHeader(store, 0);
+    if (!isWhole && store.headersFrom > 0) throw pruned(store, `the two receipts of ${scope} before block ${from}, which show that none is left out, are`, 'from');
     if (previous && previous.leaf < store.receiptsFrom) throw pruned(store, `the last receipt of ${scope} before block ${from}, which shows that none is left out, is`, 'from');
     const beside = (entry: HistoryEntry | undefined) => (entry ? [fromUtf8(entryOf(entry.leaf))] : []);
     const later: string[] = [];

@@ -36,7 +36,7 @@ import { fetchSnapshot, type FetchOptions } from '../snapshot/fetchSnapshot.js';
 import { httpSources } from '../snapshot/httpSources.js';
 import { ALONE_MS, hasHistory, STUCK_MS } from '../snapshot/snapshotCatchUp.js';
 import { discardIncoming } from '../snapshot/incomingSnapshot.js';
-import { adoptInstalled, installSnapshot, notStored } from '../snapshot/installSnapshot.js';
+import { adoptInstalled, installSnapshot, notStored, warnOfKept } from '../snapshot/installSnapshot.js';
 import { SnapshotFiles } from '../snapshot/snapshotFiles.js';
 import { disk, makeDirectory, replaceFile } from '../storage/durableFile.js';
 import { acquireExclusiveLock, type ExclusiveLock } from '../storage/exclusiveLock.js';
@@ -156,7 +156,7 @@ export class Relay {
 
   /** A snapshot of a greater height, to be used when the chain is opened next. False when there is none, or it is to execute every block. */
   async #install(above: number, patience: Pick<FetchOptions, 'alone' | 'unanswered'> = {}): Promise<boolean> {
-    const { genesis, dataDir, snapshotSyncAbove } = this.config;
+    const { genesis, dataDir, snapshotSyncAbove = DEFAULT_KEEP.snapshotSyncAbove } = this.config;
     if (snapshotSyncAbove === 0) return false;
     const { blocks, incoming } = homeFiles(dataDir);
     const fail = (error: unknown): never => {
@@ -173,10 +173,11 @@ export class Relay {
       stopped: this.#stopped.signal,
     }).catch(fail);
     if (!found) return false;
-    await installSnapshot(blocks, genesis, found, 0).catch(fail);
+    const keptIn = await installSnapshot(blocks, genesis, found, 0, hasHistory(this.#chain.store, snapshotSyncAbove)).catch(fail);
     this.hooks.logger.info('a snapshot was verified; going on from there', { height: found.height });
     const { bodiesFrom, height } = this.#chain.store;
-    if (height >= bodiesFrom) this.hooks.logger.warn('its own blocks and receipts are dropped for the snapshot', { code: 'HistoryDropped', from: bodiesFrom, to: height });
+    if (keptIn) warnOfKept(this.hooks.logger, keptIn);
+    else if (height >= bodiesFrom) this.hooks.logger.warn('its own blocks and receipts are dropped for the snapshot', { code: 'HistoryDropped', from: bodiesFrom, to: height });
     return true;
   }
 

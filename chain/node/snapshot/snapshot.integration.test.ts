@@ -158,12 +158,12 @@ it('a relay that is told to stop while its snapshot comes does not start again f
   expect(await once(relay!, 'exit')).toEqual([0, null]);
 }, 60_000);
 
-it('a relay that keeps all blocks gives them up only when for a minute nobody has had the next, and says so', async () => {
+it('a relay that keeps all blocks sets them aside only when for a minute nobody has had the next, and another can serve them', async () => {
   relay?.kill('SIGKILL');
   const [api, metrics, nobody] = (await freePorts(3)) as [number, number, number];
   const [warn, restart] = [vi.fn(), vi.fn()];
-  const started = async (snapshotSyncAbove: number, from: string[]): Promise<Relay> => {
-    const config = { genesis: set.genesis, dataDir: path.join(set.directory, 'archive'), name: 'archive', api: { host: '127.0.0.1', port: api }, metrics: { host: '127.0.0.1', port: metrics } };
+  const started = async (snapshotSyncAbove: number, from: string[], dataDir = path.join(set.directory, 'archive')): Promise<Relay> => {
+    const config = { genesis: set.genesis, dataDir, name: 'archive', api: { host: '127.0.0.1', port: api }, metrics: { host: '127.0.0.1', port: metrics } };
     const made = new Relay({ ...config, from, snapshotSyncAbove }, { logger: { warn, info: vi.fn() } as unknown as Logger, listening: vi.fn(), fatal: vi.fn(), restart });
     await made.start();
     return made;
@@ -181,5 +181,12 @@ it('a relay that keeps all blocks gives them up only when for a minute nobody ha
   const aMinuteLater = vi.spyOn(performance, 'now').mockImplementation(() => now() + 60_000);
   onTestFinished(() => aMinuteLater.mockRestore());
   await until('the relay to take a snapshot', async () => restart.mock.calls.length > 0);
-  expect(warn).toHaveBeenCalledWith(expect.any(String), { code: 'HistoryDropped', from: 1, to: own });
+  const { keptIn } = warn.mock.calls.find(([, { code }]) => code === 'HistorySetAside')![1] as { keptIn: string };
+  await second.stop();
+  const third = await started(10, [set.endpoint(0)]);
+  const { height: taken } = third.status();
+  await third.stop();
+  const former = await started(0, [set.endpoint(0)], keptIn);
+  onTestFinished(() => former.stop());
+  expect([taken > own, former.status().height, (await fetch(`http://127.0.0.1:${api}/v1/blocks/1`)).status]).toEqual([true, own, 200]);
 }, 120_000);

@@ -237,6 +237,33 @@ describe('a snapshot', () => {
     await vi.waitFor(() => expect(told).toHaveLength(1));
   });
 
+  it.each([
+    ['is near', HEIGHT],
+    ['is offered only one that is near', 100],
+  ])('is taken by one that %s, once no block has come for a minute', async (_, ahead) => {
+    const { chain, manifest, parts } = await source();
+    const { catchUp, told } = catchingUp([peer('a', manifest, (index) => parts[index])], () => 1, false, undefined, 50);
+    const stands = (seconds: number) => {
+      for (let second = 0; second < seconds; second++) {
+        catchUp.learned(ahead);
+        vi.advanceTimersByTime(1_000);
+      }
+    };
+    catchUp.learned(ahead);
+    const before = ahead > 50 ? ['no peer has a whole snapshot that is of use'] : [];
+    await vi.waitFor(() => expect(told).toEqual(before));
+    stands(62);
+    await vi.waitFor(() => expect(told).toEqual([...before, 'installed']), 10_000);
+    await chain.store.close();
+  });
+
+  it('is not asked for in a halt in which nobody is ahead', () => {
+    const manifest = vi.fn(silent.manifest);
+    const { catchUp } = catchingUp([{ ...silent, manifest }], () => HEIGHT);
+    const asked = Array.from({ length: 120 }, () => (vi.advanceTimersByTime(1_000), catchUp.learned(HEIGHT)));
+    expect([asked.includes(true), catchUp.learned(HEIGHT + 1), manifest.mock.calls]).toEqual([false, false, []]);
+  });
+
   it('does not wait for a silent peer once another has linked, nor at a stop', async () => {
     const { chain, manifest, parts } = await source();
     const peers = new SnapshotPeers({ manifest: () => true, part: () => true }, () => 1);

@@ -12,12 +12,12 @@ import { installSnapshot, notStored } from './installSnapshot.js';
 const RETRY_AFTER_MS = 60_000;
 /** Then blocks are fetched as well: one peer that gives its parts slowly would keep this validator behind for hours. */
 export const ALONE_MS = 60_000;
-/** Without a block for so long, though peers are far ahead, they have the next one no more. */
+/** Without a block for so long, though peers are ahead, they have the next one no more. */
 export const STUCK_MS = 60_000;
 /** Peers tell their height more often: after so long without a word it is the links that were away, or this process. */
 const UNHEARD_MS = 20_000;
 
-/** A snapshot takes the place of the store, and of the receipts in it. So few blocks as it would be taken for are no loss. */
+/** A snapshot takes the place of the store, whose receipts are served no more. So few blocks as it would be taken for are no loss. */
 export const hasHistory = ({ height, bodiesFrom }: { height: number; bodiesFrom: number }, above: number): boolean => height - bodiesFrom >= above;
 
 export interface CatchUpHooks {
@@ -32,8 +32,8 @@ export interface CatchUpHooks {
   dropQuestions(): void;
   changed(running: boolean): void;
   refused(source: SnapshotSource, reason: string): void;
-  /** The snapshot of this height is beside the store: start again with it. */
-  installed(height: number): void;
+  /** The snapshot of this height is beside the store: start again with it. `keptIn`: as `installSnapshot` returns it. */
+  installed(height: number, keptIn: string | undefined): void;
   /** It came to nothing; blocks are fetched one by one. */
   failed(reason: string): void;
   fatal(error: unknown): void;
@@ -47,7 +47,7 @@ export class SnapshotCatchUp {
   #notBefore = 0;
   /** Since peers were asked last. The first link tells the height, so at a start only one may have been there to ask. */
   #hasNewLink = false;
-  /** From when to when it was told that it is far behind at this height. */
+  /** From when to when it was told that it is behind at this height. */
   #stood = { height: -1, since: 0, until: 0 };
   readonly #stopped = new AbortController();
   /** Names of those that the running attempt asks, and what ends it. */
@@ -90,9 +90,11 @@ export class SnapshotCatchUp {
   /** A peer says that it has this block. True while a snapshot is being fetched instead. */
   learned(height: number): boolean {
     const { above } = this.options;
-    this.#isNear = height - this.hooks.height() <= above;
-    if (this.#running || this.#stopped.signal.aborted || above === 0 || this.#isNear) return this.running;
-    if (this.hooks.keepsHistory() && !this.#isStuck()) return false;
+    const behind = height - this.hooks.height();
+    this.#isNear = behind <= above;
+    if (this.#running || this.#stopped.signal.aborted || above === 0 || behind <= 0) return this.running;
+    this.#stands();
+    if (!this.#isStuck && (this.#isNear || this.hooks.keepsHistory())) return false;
     if (performance.now() >= this.#notBefore) this.#aloneUntil = performance.now() + ALONE_MS;
     else if (!this.#hasNewLink) return false;
     this.#hasNewLink = false;
@@ -114,11 +116,16 @@ export class SnapshotCatchUp {
     await this.#work;
   }
 
-  #isStuck(): boolean {
+  #stands(): void {
     const [height, now] = [this.hooks.height(), performance.now()];
     const isAsBefore = height === this.#stood.height && now - this.#stood.until < UNHEARD_MS;
     this.#stood = { height, since: isAsBefore ? this.#stood.since : now, until: now };
-    return now - this.#stood.since >= STUCK_MS;
+  }
+
+  /** Any snapshot above its own height is of use then, however near. */
+  get #isStuck(): boolean {
+    const { height, since, until } = this.#stood;
+    return height === this.hooks.height() && until - since >= STUCK_MS;
   }
 
   /** A whole snapshot, or why there is none. */
@@ -133,14 +140,14 @@ export class SnapshotCatchUp {
       this.#keptHeight = of;
       why = `${missing.size} of ${2 ** manifest.depth} parts of the snapshot of block ${of} did not come, or not in time; the others are kept`;
     };
-    const incoming = await fetchSnapshot({ genesis, known: known(), directory: files.incoming, above: height() + Math.floor(above / 2), sources, refused, unfinished, stopped: outdated.signal });
+    const incoming = await fetchSnapshot({ genesis, known: known(), directory: files.incoming, above: height() + (this.#isStuck ? 0 : Math.floor(above / 2)), sources, refused, unfinished, stopped: outdated.signal });
     this.hooks.dropQuestions();
     return incoming ?? (outdated.signal.aborted && !this.#stopped.signal.aborted ? this.#fetch() : why);
   }
 
   async #run(): Promise<void> {
     const { genesis, files } = this.options;
-    const { height, votes } = this.hooks;
+    const { height, votes, keepsHistory } = this.hooks;
     try {
       const incoming = await this.#fetch();
       if (this.#stopped.signal.aborted) return;
@@ -150,8 +157,7 @@ export class SnapshotCatchUp {
         return this.#giveUp(`the blocks came sooner than the snapshot of block ${incoming.height}`);
       }
       this.#keptHeight = incoming.height;
-      await installSnapshot(files.blocks, genesis, incoming, votes());
-      this.hooks.installed(incoming.height);
+      this.hooks.installed(incoming.height, await installSnapshot(files.blocks, genesis, incoming, votes(), keepsHistory()));
     } catch (error) {
       if (!(error instanceof NodeError) || error.code !== 'BadSnapshot') throw notStored(error);
       this.#giveUp(error.message);
