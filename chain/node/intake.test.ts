@@ -16,7 +16,7 @@ import { Mempool, MEMPOOL_LIMITS, type MempoolLimits } from './mempool.js';
 import { MempoolLog } from './storage/mempoolLog.js';
 import { faultyDisk } from './testing/faultyDisk.js';
 import { temporaryDirectory } from './testing/temporaryDirectory.js';
-import { meteredChain, testCertificate, testChain, testReport, testTransaction } from './testing/testChain.js';
+import { genesisWith, meteredChain, testCertificate, testChain, testReport, testTransaction } from './testing/testChain.js';
 import { TURN_MS } from './turnMs.js';
 
 const network = testChain(1);
@@ -95,12 +95,9 @@ describe('Intake', () => {
   });
 
   it('acknowledges no more of a sender than its balance pays for, but keeps what other validators have', async () => {
-    const { chain, pool, intake, stop } = await start();
     const poor = generateEd25519();
     const [account, fee] = [poor.publicKey, network.genesis.economics.receiptFee];
-    const funds = [testTransaction(network, 'stake.bond', { account, name: 'poor', amount: 1 }), testTransaction(network, 'account.transfer', { account, amount: 3 * fee })];
-    const executed = chain.build(funds, chain.header.timestamp + 1, 0);
-    await chain.commit(executed, testCertificate(network, 1, executed.digest));
+    const { pool, intake, stop } = await start({ genesis: genesisWith(network, { accounts: [{ publicKey: account, name: 'poor', roles: ['validator'], balance: 3 * fee, stake: 1 }] }) });
     const sent = Array.from({ length: 5 }, () => testTransaction({ ...network, operator: poor }, 'stake.bond', { account, name: 'poor', amount: 1 }));
     const { acknowledgements, refusals } = await intake.submit(sent);
     expect([acknowledgements.length, refusals.map(({ code }) => code)]).toEqual([3, ['InsufficientFunds', 'InsufficientFunds']]);
@@ -110,7 +107,7 @@ describe('Intake', () => {
   });
 
   it('limits the rate of an account that somebody opened, not that of a program or a member, nor what other validators pass on', async () => {
-    const { chain, pool, intake, stop } = await start();
+    const { chain, pool, intake, stop } = await start({ genesis: genesisWith(network, { protocol: 2 }) });
     const [opened, member] = [generateEd25519(), network.keys[0]!.ed25519];
     const bond = (operator: typeof opened, account = generateEd25519().publicKey) => testTransaction({ ...network, operator }, 'stake.bond', { account, name: 'new', amount: 1 });
     const funds = ({ publicKey: account }: typeof opened) => [bond(network.operator, account), testTransaction(network, 'account.transfer', { account, amount: 1_000 })];

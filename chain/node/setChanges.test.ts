@@ -13,7 +13,7 @@ import { Mempool, MEMPOOL_LIMITS } from './mempool.js';
 import { replayChain } from './replayChain.js';
 import { edgeOf, verifyManifest, verifyPart, type SnapshotManifest } from './snapshot/manifest.js';
 import { temporaryDirectory } from './testing/temporaryDirectory.js';
-import { testCertificate, testChain, testReport, testTransaction } from './testing/testChain.js';
+import { genesisWith, testCertificate, testChain, testReport, testTransaction } from './testing/testChain.js';
 import { testSet } from './testing/testSet.js';
 
 const network = testChain(4);
@@ -40,8 +40,8 @@ async function addBlock(chain: ChainState, transactions: string[]): Promise<void
 }
 
 /** 4 validators, 5 from block 4 on, and without validator-1 from block 7 on. */
-async function grown(directory: string): Promise<ChainState> {
-  const chain = await ChainState.open(directory, network.genesis);
+async function grown(directory: string, genesis = network.genesis): Promise<ChainState> {
+  const chain = await ChainState.open(directory, genesis);
   await addBlock(chain, []);
   await addBlock(chain, [changeTransaction(chain, { add: [{ ...five.set.validators[4]!, endpoint: '127.0.0.1:1' }] })]);
   await addBlock(chain, []);
@@ -72,7 +72,7 @@ describe('a chain whose validator set changes', () => {
   });
 
   it('limits the rate of a validator that has left, and not of one that has joined', async () => {
-    const chain = await grown(temporaryDirectory());
+    const chain = await grown(temporaryDirectory(), genesisWith(network, { protocol: 2 }));
     onTestFinished(() => chain.store.close());
     const keys = [five.keys[1]!.ed25519, five.keys[4]!.ed25519];
     await addBlock(chain, keys.flatMap(({ publicKey: account }) => [testTransaction(network, 'stake.bond', { account, name: 'validator', amount: 1 }), testTransaction(network, 'account.transfer', { account, amount: 1_000 })]));

@@ -36,12 +36,14 @@ export function testChain(size: number, consensus: Partial<Genesis['consensus']>
   return { ...test, operator, genesis: signGenesis(unsigned, creator.privateKey) };
 }
 
+export const genesisWith = ({ genesis }: TestChain, changes: Partial<Genesis>): Genesis => signGenesis({ ...genesis, ...changes }, ed25519FromSeed(sha256Hex('creator')).privateKey);
+
 /** The same with an economy; each validator's key is an account's, and the operator has nodes too. */
 export function meteredChain(size: number, protocol = 1): TestChain {
   const base = testChain(size);
   const validators = base.set.validators.map(({ address: name, ed25519PublicKey: publicKey }) => ({ publicKey, name, roles: ['validator' as const], balance: 1_000_000, stake: 1 }));
-  const metered: Genesis = { ...base.genesis, protocol, economy: { rewardPool: 1_000_000_000, insuranceFund: 0, parameters: {} }, accounts: [{ ...base.genesis.accounts[0]!, roles: ['operator', 'node-operator'] }, ...validators] };
-  return { ...base, genesis: signGenesis(metered, ed25519FromSeed(sha256Hex('creator')).privateKey) };
+  const metered: Partial<Genesis> = { protocol, economy: { rewardPool: 1_000_000_000, insuranceFund: 0, parameters: {} }, accounts: [{ ...base.genesis.accounts[0]!, roles: ['operator', 'node-operator'] }, ...validators] };
+  return { ...base, genesis: genesisWith(base, metered) };
 }
 
 /** Raw transaction of the operator. */
