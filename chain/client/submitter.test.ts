@@ -1,5 +1,5 @@
 // A submission counts when f+1 validators have provably taken it; forged and repeated acknowledgements count for nothing.
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { sha256OfJson } from '../../crypto/canonicalJson.js';
 import { ed25519FromSeed } from '../../crypto/ed25519.js';
 import { testCertificate, testHeader } from '../../receipts/testing/testValidators.js';
@@ -163,7 +163,7 @@ describe('submission', () => {
   it('learns of a set that no block has told of yet, by one question to each validator that acknowledges by it', async () => {
     const { chain } = network;
     const { set } = chain.validators;
-    const others = { ...set, validators: set.validators.slice(1) };
+    const others = { ...set, validators: [...set.validators.slice(1), set.validators[0]!] };
     const change = testHeader(set, { height: 1, nextValidatorsHash: validatorsHash(others) });
     const headers = new HeaderChain(chain.genesis);
     headers.startAt(chain.blocks[0]!);
@@ -179,6 +179,25 @@ describe('submission', () => {
     expect(submissions.map(({ acknowledgements }) => acknowledgements.length)).toEqual(Array(20).fill(2));
     expect(asked).toEqual([...new Set(asked)]);
     expect(pool.endpoints.map(({ avoidedUntil }) => avoidedUntil)).toEqual([0, 0, 0]);
+  });
+
+  it.each([2, 3])('needs f+1 of a larger set that it learns of meanwhile, where %i newcomers answer', async (answering) => {
+    const seven = await new FakeNetwork(7).start();
+    onTestFinished(() => seven.stop());
+    const { chain } = seven;
+    const { set } = chain.validators;
+    const four = { ...set, validators: set.validators.slice(0, 4) };
+    const header = testHeader(four, { height: 1, nextValidatorsHash: validatorsHash(set) });
+    const step = { header, certificate: testCertificate({ ...chain.validators, set: four }, header, [0, 1, 2]), set };
+    const headers = new HeaderChain({ ...chain.genesis, validatorSet: four });
+    headers.startAt({ ...chain.blocks[0]!, ...step });
+    for (const validator of seven.validators) validator.steps = [step];
+    const pool = new EndpointPool(seven.endpoints.slice(-answering), DEFAULT_TIMING);
+    onTestFinished(() => pool.close());
+    const submitter = new Submitter(headers, new Validators(pool, headers.sets, DEFAULT_TIMING, silentLogger, new AbortController().signal), new PendingResults(), DEFAULT_TIMING, chain.account);
+    const submitting = submitter.submit('reconcile.report', report);
+    if (answering === 3) expect((await submitting).acknowledgements).toHaveLength(3);
+    else await expect(submitting).rejects.toThrow(code('Unreachable', /3 are needed/));
   });
 
   it('does not count who has left the validator set', async () => {

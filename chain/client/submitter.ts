@@ -39,9 +39,10 @@ interface Member {
 interface Collecting {
   /** All, the quickest first. */
   members: readonly Member[];
-  needed: number;
+  /** By the latest set, which an answer can make known. */
+  needed: () => number;
   /** So many refusals may be lies. */
-  faulty: number;
+  faulty: () => number;
   patient: boolean;
   timeoutMs: number;
   othersWithinMs: number;
@@ -67,7 +68,7 @@ export class Submitter {
   async submit<T extends TransactionType>(type: T, payload: Payloads[T], options: SubmitOptions = {}): Promise<Submission> {
     if (!this.key || !this.#signer) throw new ChainError('NoKey', `${type} cannot be submitted: the client has no key; create it with one`);
     const { operationId = randomUUID(), timeoutMs = this.timing.callMs, untilFinal = false } = options;
-    const needed = untilFinal ? this.validators.enough : this.validators.faulty + 1;
+    const needed = () => (untilFinal ? this.validators.enough : this.validators.faulty + 1);
     const validUntil = this.chain.head.height + VALIDITY;
     const body: TransactionBody<T> = { chainId: this.chain.chainId, type, operationId, sender: this.key.publicKey, validUntil, payload };
     const { id, raw } = await this.#signer.sign(body as TransactionBody);
@@ -82,7 +83,7 @@ export class Submitter {
     if (!patient) result.then(over, over);
     try {
       const members = this.validators.pool.ordered(performance.now()).map((endpoint) => this.#senders.get(endpoint)!);
-      const acknowledgements = await this.#collect(type, outgoing(id, raw), { members, needed, faulty: this.validators.faulty, patient, timeoutMs, othersWithinMs: isFollowed(type, payload) ? this.#soonMs() : this.timing.laterMs });
+      const acknowledgements = await this.#collect(type, outgoing(id, raw), { members, needed, faulty: () => this.validators.faulty, patient, timeoutMs, othersWithinMs: isFollowed(type, payload) ? this.#soonMs() : this.timing.laterMs });
       return { receiptId: id, operationId, acknowledgements, finalised: (ms = this.timing.finalityMs) => withTimeout(result, id, ms) };
     } catch (error) {
       this.results.drop(id);
@@ -95,10 +96,10 @@ export class Submitter {
 
   /** What another has signed, to all. Where fewer than f+1 validators are configured, all of these are believed. */
   handOn(type: TransactionType, raw: string): Promise<Acknowledgement[]> {
-    const needed = this.validators.enough;
+    const needed = () => this.validators.enough;
     // In requests of its own: it may be a stranger's, made to spoil the answer about others.
     const members = this.validators.pool.endpoints.map((endpoint) => ({ endpoint, sender: new TransactionSender(endpoint, this.timing) }));
-    return this.#collect(type, outgoing(idOfSent(raw), raw), { members, needed, faulty: needed - 1, patient: false, timeoutMs: this.timing.callMs, othersWithinMs: 0 });
+    return this.#collect(type, outgoing(idOfSent(raw), raw), { members, needed, faulty: () => needed() - 1, patient: false, timeoutMs: this.timing.callMs, othersWithinMs: 0 });
   }
 
   /** While little is under way, what follows a pod's admission is asked sooner than others would have joined it. */
@@ -115,13 +116,13 @@ export class Submitter {
     const acknowledged = new Map<string, Acknowledgement>();
     const refusals: Refusal[] = [];
     const order = [...all];
-    const others = patient ? order.splice(needed) : [];
+    const others = patient ? order.splice(needed()) : [];
     const silent = new Map<string, string | undefined>([...this.#senders.values()].map(({ endpoint }) => [endpoint.url, undefined]));
     const decided = new AbortController();
     return new Promise<Acknowledgement[]>((resolve, reject) => {
       let pending = this.#senders.size;
       const fail = (unheard: string): void =>
-        reject(failure(type, transaction.id, { acknowledged: acknowledged.size, needed, refusals, faults: [...silent].map(([endpoint, fault = unheard]) => ({ endpoint, fault })), faulty }));
+        reject(failure(type, transaction.id, { acknowledged: acknowledged.size, needed: needed(), refusals, faults: [...silent].map(([endpoint, fault = unheard]) => ({ endpoint, fault })), faulty: faulty() }));
       const timer = setTimeout(() => fail(`no answer within ${timeoutMs} ms`), timeoutMs);
       const ask = (members: Member[]): void => {
         for (const member of members) void this.#persuade(member, transaction, decided.signal).then((answer) => count(member.endpoint.url, answer));
@@ -138,10 +139,11 @@ export class Submitter {
         if ('fault' in answer) silent.set(url, answer.fault);
         else silent.delete(url);
         if ('acknowledgement' in answer) acknowledged.set(answer.by, answer.acknowledgement);
-        else askOthers();
+        for (const by of acknowledged.keys()) if (!this.#isMember(by)) acknowledged.delete(by);
+        if (!('acknowledgement' in answer) || acknowledged.size + pending - others.length < needed()) askOthers();
         if ('refusal' in answer) refusals.push(answer.refusal);
-        if (acknowledged.size >= needed) resolve([...acknowledged.values()]);
-        else if (acknowledged.size + pending < needed && !mayYetAgree(refusals, pending, faulty)) fail('not waited for');
+        if (acknowledged.size >= needed()) resolve([...acknowledged.values()]);
+        else if (acknowledged.size + pending < needed() && !mayYetAgree(refusals, pending, faulty())) fail('not waited for');
       };
       ask(order);
     }).finally(() => decided.abort(DECIDED));
@@ -175,9 +177,12 @@ export class Submitter {
     // Validators name their place in the next set from the last block of the former on, of which no block has told yet.
     if (!set) throw new UnknownSetError('Unverified', `an acknowledgement that validator ${acknowledgement.validator} did not sign`);
     const by = set.validators[acknowledgement.validator]!.ed25519PublicKey;
-    // Its promise binds nobody any more, and those that were voted out may have been for a reason.
-    if (!this.chain.sets.latest.validators.some(({ ed25519PublicKey }) => ed25519PublicKey === by)) return { fault: 'it is no validator any more' };
-    return { acknowledgement, by };
+    return this.#isMember(by) ? { acknowledgement, by } : { fault: 'it is no validator any more' };
+  }
+
+  /** The promise of another binds nobody any more, and those that were voted out may have been for a reason. */
+  #isMember(key: string): boolean {
+    return this.chain.sets.latest.validators.some(({ ed25519PublicKey }) => ed25519PublicKey === key);
   }
 }
 

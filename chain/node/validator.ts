@@ -214,6 +214,7 @@ export class Validator {
     this.#snapshots = new SnapshotService(this.#chain, this.config, {
       logger: this.hooks.logger,
       votes: () => this.#chain.store.votes,
+      areManyAhead: () => this.#sync.areAhead(),
       changed: (fetching) => this.#reportSync(fetching),
       fatal: (error) => this.#fatal(error),
       peers: () => this.#mesh.states().flatMap(({ index, connected }) => (connected ? [{ number: index, name: this.#roster.nameOf(index) }] : [])),

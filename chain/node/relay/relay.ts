@@ -155,8 +155,8 @@ export class Relay {
   }
 
   /** A snapshot of a greater height, to be used when the chain is opened next. False when there is none, or it is to execute every block. */
-  async #install(above: number, patience: Pick<FetchOptions, 'alone' | 'unanswered'> = {}): Promise<boolean> {
-    const { genesis, dataDir, snapshotSyncAbove = DEFAULT_KEEP.snapshotSyncAbove } = this.config;
+  async #install(above: number, { keep = false, ...patience }: Pick<FetchOptions, 'alone' | 'unanswered'> & { keep?: boolean }): Promise<boolean> {
+    const { genesis, dataDir, snapshotSyncAbove } = this.config;
     if (snapshotSyncAbove === 0) return false;
     const { blocks, incoming } = homeFiles(dataDir);
     const fail = (error: unknown): never => {
@@ -173,9 +173,9 @@ export class Relay {
       stopped: this.#stopped.signal,
     }).catch(fail);
     if (!found) return false;
-    const keptIn = await installSnapshot(blocks, genesis, found, 0, hasHistory(this.#chain.store, snapshotSyncAbove)).catch(fail);
-    this.hooks.logger.info('a snapshot was verified; going on from there', { height: found.height });
     const { bodiesFrom, height } = this.#chain.store;
+    const keptIn = await installSnapshot(blocks, genesis, found, 0, keep && height >= bodiesFrom).catch(fail);
+    this.hooks.logger.info('a snapshot was verified; going on from there', { height: found.height });
     if (keptIn) warnOfKept(this.hooks.logger, keptIn);
     else if (height >= bodiesFrom) this.hooks.logger.warn('its own blocks and receipts are dropped for the snapshot', { code: 'HistoryDropped', from: bodiesFrom, to: height });
     return true;
@@ -267,7 +267,7 @@ export class Relay {
   /** `sayPruned`: how many have dropped the next block. */
   async #tookSnapshot(sayPruned: number): Promise<boolean> {
     if (this.#aim === undefined) return this.#beginsWithSnapshot();
-    return sayPruned >= this.#enough && this.#givesUpOnNext() && this.#install(this.#chain.height);
+    return sayPruned >= this.#enough && this.#givesUpOnNext() && this.#install(this.#chain.height, { keep: true });
   }
 
   /** Leaves a source that gives too few blocks. The others are asked only while the last block here is old, or short of the aim. */

@@ -4,7 +4,7 @@ import { createLogger } from 'winston';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { utf8 } from '../../../crypto/encoding.js';
 import { ChainState } from '../chainState.js';
-import type { NodeConfig } from '../config.js';
+import { homeFiles, type NodeConfig } from '../config.js';
 import { setSteps } from '../api/validatorRoutes.js';
 import { PeerMesh } from '../links/peerMesh.js';
 import { PeerDialogue } from '../peerDialogue.js';
@@ -85,7 +85,7 @@ it.each<[string, Mutate, boolean]>([
   const at = (port: number) => ({ host: '127.0.0.1', port });
   const config: NodeConfig = {
     home: temporaryDirectory(), name: 'validator-3', keys: network.keys[SELF]!, genesis: network.genesis, logLevel: 'info',
-    api: at(api), metrics: at(metrics), peer: at(peer), peers: [at(other), at(1), at(1), at(peer)], snapshotSyncAbove: 10, snapshotEvery: 0,
+    api: at(api), metrics: at(metrics), peer: at(peer), peers: [at(other), at(1), at(1), at(peer)], snapshotSyncAbove: 10,
   }; // prettier-ignore
   const chain = await startPeer(peer, other, mutate);
   const warned: string[] = [];
@@ -102,4 +102,5 @@ it.each<[string, Mutate, boolean]>([
   expect(second.status().height).toBe(isTaken ? HEIGHT : 0);
   if (isTaken) expect(second.status().headHash).toBe(chain.shownHead.certificate!.blockHash);
   await second.stop();
+  expect(await new SnapshotFiles(homeFiles(config.home).snapshots).heights(), 'what it can give others').toEqual(isTaken ? [HEIGHT] : []);
 }, 60_000);

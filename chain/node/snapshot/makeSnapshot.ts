@@ -36,8 +36,12 @@ export class SnapshotMaker {
   /** To be called while the store shows the head of this height and nothing later; `subject` is asked for at once, when a snapshot is due. */
   committed(height: number, subject: () => SnapshotSubject): void {
     const interval = this.every * Math.max(1, Math.floor(this.#parts / CHEAP_PARTS));
-    if (this.#work || height % interval !== 0) return;
-    this.#work = this.#make(subject())
+    if (height % interval === 0) this.begin(subject);
+  }
+
+  /** The same, whatever the height. */
+  begin(subject: () => SnapshotSubject): void {
+    this.#work ??= this.#make(subject())
       .catch((error: unknown) => this.hooks.failed(error))
       .finally(() => (this.#work = undefined));
   }

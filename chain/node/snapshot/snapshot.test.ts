@@ -1,6 +1,7 @@
 // A state handed over in parts is exactly the one that a quorum certified, whoever lies about it and whenever the taker is killed; the chain goes on from it.
 import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import fc from 'fast-check';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { settlesWithin } from '../../../api/settlesWithin.js';
@@ -242,7 +243,7 @@ describe('a snapshot', () => {
     ['is offered only one that is near', 100],
   ])('is taken by one that %s, once no block has come for a minute', async (_, ahead) => {
     const { chain, manifest, parts } = await source();
-    const { catchUp, told } = catchingUp([peer('a', manifest, (index) => parts[index])], () => 1, false, undefined, 50);
+    const { catchUp, told } = catchingUp(['a', 'b'].map((name) => peer(name, manifest, (index) => parts[index])), () => 1, false, undefined, 50);
     const stands = (seconds: number) => {
       for (let second = 0; second < seconds; second++) {
         catchUp.learned(ahead);
@@ -253,15 +254,22 @@ describe('a snapshot', () => {
     const before = ahead > 50 ? ['no peer has a whole snapshot that is of use'] : [];
     await vi.waitFor(() => expect(told).toEqual(before));
     stands(62);
-    await vi.waitFor(() => expect(told).toEqual([...before, 'installed']), 10_000);
+    await vi.waitFor(() => expect(told).toEqual([...before, 'installed, and its own kept']), 10_000);
     await chain.store.close();
   });
 
-  it('is not asked for in a halt in which nobody is ahead', () => {
-    const manifest = vi.fn(silent.manifest);
-    const { catchUp } = catchingUp([{ ...silent, manifest }], () => HEIGHT);
-    const asked = Array.from({ length: 120 }, () => (vi.advanceTimersByTime(1_000), catchUp.learned(HEIGHT)));
-    expect([asked.includes(true), catchUp.learned(HEIGHT + 1), manifest.mock.calls]).toEqual([false, false, []]);
+  it.each([
+    ['nobody is ahead', 2, HEIGHT],
+    ['one peer alone is a little ahead', 1, HEIGHT + 1],
+  ])('is not asked for in a halt in which %s', async (_, peers, ahead) => {
+    const { catchUp, told } = catchingUp(Array<SnapshotSource>(peers).fill(silent), () => HEIGHT);
+    for (let second = 0; second < 120; second++) {
+      catchUp.learned(ahead);
+      vi.advanceTimersByTime(1_000);
+    }
+    catchUp.learned(HEIGHT + 1);
+    await sleep(100);
+    expect(told).toEqual([]);
   });
 
   it('does not wait for a silent peer once another has linked, nor at a stop', async () => {

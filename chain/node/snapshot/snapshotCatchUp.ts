@@ -24,6 +24,10 @@ export interface CatchUpHooks {
   height(): number;
   /** It executes every block then, for as long as it gets any. */
   keepsHistory(): boolean;
+  /** It is to keep all blocks, and has some. */
+  hasBlocksToKeep(): boolean;
+  /** More than f peers say that they have its next block. */
+  areManyAhead(): boolean;
   known(): KnownSet;
   /** What this validator has cast at least. */
   votes(): number;
@@ -94,7 +98,7 @@ export class SnapshotCatchUp {
     this.#isNear = behind <= above;
     if (this.#running || this.#stopped.signal.aborted || above === 0 || behind <= 0) return this.running;
     this.#stands();
-    if (!this.#isStuck && (this.#isNear || this.hooks.keepsHistory())) return false;
+    if (!this.#isCalledFor()) return false;
     if (performance.now() >= this.#notBefore) this.#aloneUntil = performance.now() + ALONE_MS;
     else if (!this.#hasNewLink) return false;
     this.#hasNewLink = false;
@@ -114,6 +118,12 @@ export class SnapshotCatchUp {
     this.#stopped.abort();
     this.#attempt?.outdated.abort();
     await this.#work;
+  }
+
+  #isCalledFor(): boolean {
+    // With fewer there is no quorum anyway, and those that are away may have the block.
+    if (this.#isNear) return this.#isStuck && this.hooks.areManyAhead();
+    return this.#isStuck || !this.hooks.keepsHistory();
   }
 
   #stands(): void {
@@ -147,7 +157,9 @@ export class SnapshotCatchUp {
 
   async #run(): Promise<void> {
     const { genesis, files } = this.options;
-    const { height, votes, keepsHistory } = this.hooks;
+    const { height, votes, hasBlocksToKeep } = this.hooks;
+    // Those who lack its next block lack its own, too.
+    const keep = this.#isStuck && hasBlocksToKeep();
     try {
       const incoming = await this.#fetch();
       if (this.#stopped.signal.aborted) return;
@@ -157,7 +169,7 @@ export class SnapshotCatchUp {
         return this.#giveUp(`the blocks came sooner than the snapshot of block ${incoming.height}`);
       }
       this.#keptHeight = incoming.height;
-      this.hooks.installed(incoming.height, await installSnapshot(files.blocks, genesis, incoming, votes(), keepsHistory()));
+      this.hooks.installed(incoming.height, await installSnapshot(files.blocks, genesis, incoming, votes(), keep));
     } catch (error) {
       if (!(error instanceof NodeError) || error.code !== 'BadSnapshot') throw notStored(error);
       this.#giveUp(error.message);

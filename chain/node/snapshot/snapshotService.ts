@@ -6,7 +6,7 @@ import type { ChainState } from '../chainState.js';
 import { DEFAULT_KEEP, homeFiles, type NodeConfig } from '../config.js';
 import type { Logger } from '../logger.js';
 import { warnOfKept } from './installSnapshot.js';
-import { SnapshotMaker } from './makeSnapshot.js';
+import { SnapshotMaker, type SnapshotSubject } from './makeSnapshot.js';
 import { hasHistory, SnapshotCatchUp, type CatchUpHooks } from './snapshotCatchUp.js';
 import { SnapshotFiles } from './snapshotFiles.js';
 import { SnapshotPeers, type AskSnapshot } from './snapshotPeers.js';
@@ -14,7 +14,7 @@ import { SnapshotPeers, type AskSnapshot } from './snapshotPeers.js';
 /** Dropped with each new block at most: a few milliseconds of writing. */
 const PRUNED_AT_ONCE = 32;
 
-export interface ServiceHooks extends Pick<CatchUpHooks, 'votes' | 'changed' | 'fatal'> {
+export interface ServiceHooks extends Pick<CatchUpHooks, 'votes' | 'changed' | 'fatal' | 'areManyAhead'> {
   logger: Logger;
   /** Those with a link. */
   peers(): { number: number; name: string }[];
@@ -39,7 +39,7 @@ export class SnapshotService {
     private readonly hooks: ServiceHooks,
   ) {
     const files = homeFiles(home);
-    const { logger, ask, votes, changed, fatal } = hooks;
+    const { logger, ask, votes, changed, fatal, areManyAhead } = hooks;
     this.files = new SnapshotFiles(files.snapshots);
     this.peers = new SnapshotPeers(ask, () => faulty(chain.sets.at(-1)!.set.validators.length));
     this.#retain = retainBlocks;
@@ -58,9 +58,11 @@ export class SnapshotService {
         votes,
         changed,
         fatal,
+        areManyAhead,
         height: () => chain.height,
-        // Only who is at the head makes snapshots: one without any may have joined just now, and be needed for a quorum.
-        keepsHistory: () => retainBlocks === undefined && hasHistory(chain.store, snapshotSyncAbove) && (this.#newest > 0 || !this.#maker),
+        // Only who is at the head makes snapshots of later blocks than it began with: one without any may have joined just now, and be needed for a quorum.
+        keepsHistory: () => retainBlocks === undefined && hasHistory(chain.store, snapshotSyncAbove) && (this.#newest >= chain.store.bodiesFrom || !this.#maker),
+        hasBlocksToKeep: () => retainBlocks === undefined && chain.height >= chain.store.bodiesFrom,
         known: () => chain.knownSet,
         dropQuestions: () => this.peers.drop(),
         sources: () => hooks.peers().map(({ number, name }) => this.peers.source(number, name)),
@@ -79,7 +81,15 @@ export class SnapshotService {
     await this.files.dropUnfinished();
     await this.#catchUp.open();
     this.#newest = (await this.files.heights()).at(-1) ?? 0;
+    // The one that it has just begun with: it has no blocks for those that are behind that, and a chain that waits for them makes no other.
+    const { height, store } = this.chain;
+    if (height < store.bodiesFrom && height > this.#newest) this.#maker?.begin(this.#subject);
   }
+
+  readonly #subject = (): SnapshotSubject => {
+    const { store, shownHead, sets } = this.chain;
+    return { store, head: shownHead, steps: setSteps({ store, sets: () => sets }) };
+  };
 
   get fetching(): boolean {
     return this.#catchUp.running;
@@ -100,7 +110,7 @@ export class SnapshotService {
   committed(isPast: boolean): void {
     const { chain } = this;
     this.#catchUp.committed();
-    if (!isPast) this.#maker?.committed(chain.height, () => ({ store: chain.store, head: chain.shownHead, steps: setSteps({ store: chain.store, sets: () => chain.sets }) }));
+    if (!isPast) this.#maker?.committed(chain.height, this.#subject);
     if (this.#retain === undefined || this.#pruning) return;
     const last = Math.min(chain.height - this.#retain, this.#newest);
     this.#pruning = chain.store

@@ -69,11 +69,11 @@ export class BlockSync {
   }
   /** What the others propose and announce now would take the line from the blocks, which bring it too. */
   get isFarBehind(): boolean {
-    return this.#syncing && this.#areFarAhead();
+    return this.#syncing && this.areAhead(FAR);
   }
-  /** An honest one among them. */
-  #areFarAhead(): boolean {
-    return [...this.#peers.values()].filter(({ height, claimed }) => claimed && height > this.hooks.height() + FAR).length > this.hooks.faulty();
+  /** By more than so many blocks, an honest one among them. */
+  areAhead(by = 0): boolean {
+    return [...this.#peers.values()].filter(({ height, claimed }) => claimed && height > this.hooks.height() + by).length > this.hooks.faulty();
   }
   /** Highest block that a peer said it has; undefined when it said nothing in this run. */
   heightOf(peer: number): number | undefined {
@@ -219,7 +219,7 @@ export class BlockSync {
     }
     Object.assign(this.#peers.get(peer)!, { asked: ++this.#requests, owes: true });
     // Only then, or one that claims to be ahead would buy time with anything whenever this validator misses a block.
-    const arrived = () => (this.#areFarAhead() ? this.hooks.arrived(peer) : 0);
+    const arrived = () => (this.areAhead(FAR) ? this.hooks.arrived(peer) : 0);
     this.#asked = { peer, from, at: performance.now(), callOff: whenLate(this.#patienceMs, arrived, () => this.#late(peer)) };
   }
 

@@ -69,7 +69,7 @@ export function catchingUp(sources: SnapshotSource[], height: () => number, keep
   const told: string[] = [];
   const catchUp = new SnapshotCatchUp(
     { genesis: network.genesis, files: { blocks: path.join(home, 'blocks'), incoming: path.join(home, 'incoming') }, above },
-    { height, keepsHistory: () => keepsHistory, known: () => ({ since: 0, hash: validatorsHash(network.set) }), votes: () => 0, sources: () => [...sources], dropQuestions, changed: () => undefined, refused: () => undefined, installed: () => told.push('installed'), failed: (reason) => told.push(reason), fatal: (error) => told.push(String(error)) },
+    { height, keepsHistory: () => keepsHistory, hasBlocksToKeep: () => height() > 0, areManyAhead: () => sources.length > 1, known: () => ({ since: 0, hash: validatorsHash(network.set) }), votes: () => 0, sources: () => [...sources], dropQuestions, changed: () => undefined, refused: () => undefined, installed: (_, keptIn) => told.push(keptIn ? 'installed, and its own kept' : 'installed'), failed: (reason) => told.push(reason), fatal: (error) => told.push(String(error)) },
   );
   onTestFinished(() => void vi.useRealTimers());
   vi.useFakeTimers({ toFake: ['performance'] });
