@@ -3,6 +3,7 @@ import type { AgreementSpec } from '../../../api/index.js';
 import { sha256OfJson } from '../../../crypto/canonicalJson.js';
 import type { CaseRecord } from '../../courtTypes.js';
 import { stateKeys, type AgreementRecord } from '../../types.js';
+import { heirOf } from '../accounts/heirOf.js';
 import { accountOf, move, type Purse } from '../accounts/money.js';
 import { schedule } from '../due/due.js';
 import { protocolAt } from '../protocol/protocol.js';
@@ -28,7 +29,7 @@ export function enforceForNow(state: Overlay, block: BlockContext, record: CaseR
   const upheld = isUpheld(record);
   if (record.remedy === 'RemoveNode') {
     const isNew = protocolAt(state, block.height) >= 2;
-    if (!upheld || isBaseless(state, record)) takeBack(state, record, isNew ? causeOf(record) : undefined);
+    if (!upheld || isBaseless(state, record) || (isNew && isOfAnother(state, record))) takeBack(state, record, isNew ? causeOf(record) : undefined);
     else if (isNew ? !isRepeated(record) : !isRemoved(state, record.subject)) removeNow(state, block, record);
   }
   if (record.remedy === 'AnnulProposal') (upheld ? stayProposal : letProposalGoOn)(state, block, proposalIdOf(record), record.id);
@@ -118,12 +119,16 @@ export function enforceForGood(state: Overlay, block: BlockContext, record: Case
       if (upheld) annulProposal(state, block, proposalIdOf(record), record.id);
       break;
     case 'RemoveNode':
-      if (upheld && !isBaseless(state, record) && record.subject.startsWith(VALIDATOR) && protocolAt(state, block.height) >= 2)
+      if (upheld && !isBaseless(state, record) && record.subject.startsWith(VALIDATOR) && !isOfAnother(state, record) && protocolAt(state, block.height) >= 2)
         schedule(state, { height: block.height + 1 }, LEAVE_DUE, `${record.subject.slice(VALIDATOR.length)}.${record.id}`);
       break;
   }
   return { ...record, held: 0 };
 }
+
+/** Version 1 opened a case for a validator's removal against anybody; the validator has no say in it. */
+const isOfAnother = (state: Overlay, { subject, respondent }: CaseRecord): boolean =>
+  subject.startsWith(VALIDATOR) && heirOf(state, subject.slice(VALIDATOR.length)) !== heirOf(state, respondent);
 
 /** The case by which the ledger removes who got that penalty. */
 export const breachCaseId = (slashId: string): string => sha256OfJson({ breach: slashId });

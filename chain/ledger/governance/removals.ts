@@ -6,6 +6,7 @@ import { Refusal } from '../ledgerError.js';
 import type { BlockContext } from '../operation.js';
 import { protocolAt } from '../protocol/protocol.js';
 import type { Overlay } from '../state.js';
+import { setRecords } from '../validators/validatorSets.js';
 import { withCause, withoutCause } from './causes.js';
 
 const removals = (state: Overlay) => state.records<RemovalRecord>(governanceKeys.removal(''));
@@ -70,6 +71,15 @@ export function renewRemovals(state: Overlay): void {
     const node = state.read<NodeRecord>(removal.subject);
     const keyHash = node?.attested?.keyHash;
     if (node) state.write(governanceKeys.removal(removal.subject), { ...removal, owner: node.operator, ...(keyHash === undefined ? {} : { keyHash }) } satisfies RemovalRecord);
+  }
+}
+
+/** Version 1 kept the removal of a validator that a quorum's signatures took in again, and did not heed it. */
+export function forgetReturned(state: Overlay): void {
+  const sets = setRecords(state);
+  for (const { subject, height } of state.records<RemovalRecord>(governanceKeys.removal('validator/'))) {
+    const wasIn = sets.filter(({ since }) => since > height).map(({ set }) => set.validators.some(({ ed25519PublicKey }) => `validator/${ed25519PublicKey}` === subject));
+    if (wasIn.at(-1) && wasIn.includes(false)) state.remove(governanceKeys.removal(subject));
   }
 }
 

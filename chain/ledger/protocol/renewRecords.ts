@@ -1,6 +1,6 @@
 // At the first block of version 2: what version 1 wrote and is still read gets what the new rules look for in it.
 import { renewCases } from '../court/renewCases.js';
-import { renewRemovals } from '../governance/removals.js';
+import { forgetReturned, renewRemovals } from '../governance/removals.js';
 import type { BlockContext } from '../operation.js';
 import { renewPlaced } from '../placement/placedPods.js';
 import { changeMembers } from '../policySet/policySet.js';
@@ -15,6 +15,7 @@ export function renewRecords(state: Overlay, block: BlockContext): void {
   changeMembers(state, block, (members) => [...members]);
   renewPlaced(state, block);
   renewRemovals(state);
+  forgetReturned(state);
   renewCases(state, block);
   renewLiabilities(state, (id) => slashOf(state, id).account);
 }

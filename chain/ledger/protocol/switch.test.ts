@@ -1,19 +1,28 @@
 // A chain that ran by version 1 goes on by version 2: what was written before is read by the rules of after.
 import { beforeEach, describe, expect, it } from 'vitest';
 import { canonicalJson } from '../../../crypto/canonicalJson.js';
+import { signEd25519 } from '../../../crypto/ed25519.js';
+import { toHex } from '../../../crypto/encoding.js';
+import { FLOOD } from '../../consensus/contradict.js';
 import { governanceKeys } from '../../governanceTypes.js';
 import { stateKeys, type Payloads } from '../../types.js';
 import { Overlay } from '../state.js';
-import { ARBITRATORS, DAY, GovernedChain } from '../testing/governedChain.js';
+import { ARBITRATORS, DAY, GovernedChain, VALIDATOR_KEYS } from '../testing/governedChain.js';
 import { nodeCommit, podFacts, rulePut } from '../testing/samplePayloads.js';
-import { BPI, keyOf } from '../testing/testGenesis.js';
+import { floodOf } from '../testing/testEvidence.js';
+import { BPI, keyOf, validators } from '../testing/testGenesis.js';
 import { policyPointer, policySetAt } from '../policySet/policySet.js';
+import { changeMessage } from '../validators/changeMessage.js';
+import { latestSet } from '../validators/validatorSets.js';
 import { protocolAt } from './protocol.js';
 
 let chain: GovernedChain;
 beforeEach(() => {
   chain = new GovernedChain();
 });
+
+const REMOVED = VALIDATOR_KEYS[3]!;
+const isOnRecord = () => chain.record(governanceKeys.removal(`validator/${REMOVED.publicKey}`)) !== undefined;
 
 function switchToVersion2(): void {
   const { transactionId } = chain.propose({ kind: 'SecurityPatch', version: 2, height: 1 });
@@ -159,4 +168,28 @@ describe('a case that was opened before', () => {
     hear(first, null);
     expect(chain.record(governanceKeys.removal('node/eu-1')) !== undefined).toBe(isRemoved);
   });
+
+  it.each([['that validator', REMOVED.publicKey, 3], ['somebody else', owner, 4]])("for a validator's removal, against %s", (_, respondent, left) => {
+    const caseId = sue({ remedy: 'RemoveNode', respondent, subject: `validator/${REMOVED.publicKey}`, amount: 0 });
+    switchToVersion2();
+    close(hear(caseId, 0));
+    for (let i = 0; i < 3; i++) chain.pass(1_000);
+    expect([latestSet(chain.state).set.validators.length, isOnRecord()]).toEqual([left, left === 3]);
+  });
+});
+
+it.each([true, false])('a validator that the court removed is not held to that, if signatures took it in again (%s)', (returns) => {
+  chain.run('visitor', 'evidence.flood', { messages: floodOf(3, FLOOD) });
+  for (let i = 0; i < 3; i++) chain.pass(1_000);
+  if (returns) {
+    const { hash: expectedSetHash, since: expectedSince } = latestSet(chain.state);
+    const change = { expectedSetHash, expectedSince, add: [{ ...validators.set.validators[3]!, endpoint: '127.0.0.1:1' }], remove: [], reason: 'a test' };
+    const signatures = VALIDATOR_KEYS.slice(0, 3).map(({ publicKey, privateKey }) => ({ validator: publicKey, signature: toHex(signEd25519(privateKey, changeMessage(chain.genesis.chainId, change))) }));
+    chain.run('bank', 'stake.bond', { account: REMOVED.publicKey, name: 'back', amount: 500 * BPI });
+    expect(chain.run('bank', 'validators.change', { ...change, signatures }).code).toBe('SetChanged');
+  }
+  expect(isOnRecord()).toBe(true);
+  switchToVersion2();
+  for (const ms of [15 * DAY, 1_000, 1_000]) chain.pass(ms);
+  expect([latestSet(chain.state).set.validators.length, isOnRecord()]).toEqual([returns ? 4 : 3, !returns]);
 });
