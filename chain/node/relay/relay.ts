@@ -174,9 +174,9 @@ export class Relay {
     }).catch(fail);
     if (!found) return false;
     const { bodiesFrom, height } = this.#chain.store;
-    const keptIn = await installSnapshot(blocks, genesis, found, 0, keep && height >= bodiesFrom).catch(fail);
+    const installed = await installSnapshot(blocks, genesis, found, 0, { keep: keep && height >= bodiesFrom }).catch(fail);
     this.hooks.logger.info('a snapshot was verified; going on from there', { height: found.height });
-    if (keptIn) warnOfKept(this.hooks.logger, keptIn);
+    if (installed?.keptIn) warnOfKept(this.hooks.logger, installed.keptIn);
     else if (height >= bodiesFrom) this.hooks.logger.warn('its own blocks and receipts are dropped for the snapshot', { code: 'HistoryDropped', from: bodiesFrom, to: height });
     return true;
   }

@@ -20,11 +20,18 @@ const beside = (blocks: string) => ({ making: `${blocks}-being-made-from-snapsho
 /** A file in the new store: the name of the folder beside it that is to keep the present one. */
 const KEEP_IN = 'former-store-kept-in';
 
+interface InstallOptions {
+  /** The present store is set aside, not deleted. */
+  keep?: boolean;
+  /** Asked when the new store is made, which takes a while. */
+  isWanted?(): boolean;
+}
+
 /**
- * `votes`: what this validator has cast at least. With `keep` the present store is not deleted: it returns where that will be, as the data directory of a relay.
+ * Undefined when it is not wanted any more. `votes`: what this validator has cast at least. `keptIn`: where the present store will be, as in a home directory.
  * Throws NodeError 'BadSnapshot' when the files were damaged meanwhile, 'StorageFailed'.
  */
-export async function installSnapshot(blocks: string, genesis: Genesis, incoming: IncomingSnapshot, votes: number, keep = false): Promise<string | undefined> {
+export async function installSnapshot(blocks: string, genesis: Genesis, incoming: IncomingSnapshot, votes: number, { keep, isWanted = () => true }: InstallOptions = {}): Promise<{ keptIn?: string } | undefined> {
   const { making, next } = beside(blocks);
   await rm(making, { recursive: true, force: true });
   await makeDirectory(disk, making);
@@ -33,10 +40,11 @@ export async function installSnapshot(blocks: string, genesis: Genesis, incoming
   // With the time, for a store that was restored from a backup can give way to the same snapshot again.
   const folder = `history-before-${incoming.height}-${Date.now()}`;
   if (keep) await replaceFile(disk, path.join(making, KEEP_IN), utf8(folder), 0o644);
+  if (!isWanted()) return void (await rm(making, { recursive: true, force: true }));
   await rm(next, { recursive: true, force: true });
   await rename(making, next);
   await syncDirectory(disk, path.dirname(blocks));
-  return keep ? path.join(path.dirname(blocks), folder) : undefined;
+  return keep ? { keptIn: path.join(path.dirname(blocks), folder) } : {};
 }
 
 export function warnOfKept(logger: Logger, keptIn: string): void {

@@ -262,14 +262,26 @@ describe('a snapshot', () => {
     ['nobody is ahead', 2, HEIGHT],
     ['one peer alone is a little ahead', 1, HEIGHT + 1],
   ])('is not asked for in a halt in which %s', async (_, peers, ahead) => {
-    const { catchUp, told } = catchingUp(Array<SnapshotSource>(peers).fill(silent), () => HEIGHT);
+    const sources = Array<SnapshotSource>(peers).fill(silent);
+    const { catchUp, told } = catchingUp(sources, () => HEIGHT);
     for (let second = 0; second < 120; second++) {
       catchUp.learned(ahead);
       vi.advanceTimersByTime(1_000);
     }
+    sources.push(silent);
     catchUp.learned(HEIGHT + 1);
     await sleep(100);
-    expect(told).toEqual([]);
+    expect(told, 'nor as soon as two are').toEqual([]);
+  });
+
+  it('does not take the place of a history that gets a block while the new store is made', async () => {
+    const { chain, manifest, parts } = await source();
+    const height = (): number => (existsSync(path.join(home, 'blocks-being-made-from-snapshot')) ? 2 : 1);
+    const { catchUp, told, home } = catchingUp([peer('a', manifest, (index) => parts[index])], height, true);
+    while (!catchUp.learned(100)) vi.advanceTimersByTime(1_000);
+    await vi.waitFor(() => expect(told).toEqual(['the blocks came sooner than the snapshot of block 3']), 10_000);
+    expect(readdirSync(home)).toEqual([]);
+    await chain.store.close();
   });
 
   it('does not wait for a silent peer once another has linked, nor at a stop', async () => {

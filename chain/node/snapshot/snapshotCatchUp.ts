@@ -97,8 +97,10 @@ export class SnapshotCatchUp {
     const behind = height - this.hooks.height();
     this.#isNear = behind <= above;
     if (this.#running || this.#stopped.signal.aborted || above === 0 || behind <= 0) return this.running;
+    // With fewer there is no quorum anyway, and those that are away may have the block.
+    if (this.#isNear && !this.hooks.areManyAhead()) return false;
     this.#stands();
-    if (!this.#isCalledFor()) return false;
+    if (!this.#isStuck && (this.#isNear || this.hooks.keepsHistory())) return false;
     if (performance.now() >= this.#notBefore) this.#aloneUntil = performance.now() + ALONE_MS;
     else if (!this.#hasNewLink) return false;
     this.#hasNewLink = false;
@@ -118,12 +120,6 @@ export class SnapshotCatchUp {
     this.#stopped.abort();
     this.#attempt?.outdated.abort();
     await this.#work;
-  }
-
-  #isCalledFor(): boolean {
-    // With fewer there is no quorum anyway, and those that are away may have the block.
-    if (this.#isNear) return this.#isStuck && this.hooks.areManyAhead();
-    return this.#isStuck || !this.hooks.keepsHistory();
   }
 
   #stands(): void {
@@ -160,16 +156,17 @@ export class SnapshotCatchUp {
     const { height, votes, hasBlocksToKeep } = this.hooks;
     // Those who lack its next block lack its own, too.
     const keep = this.#isStuck && hasBlocksToKeep();
+    const began = height();
     try {
       const incoming = await this.#fetch();
       if (this.#stopped.signal.aborted) return;
       if (typeof incoming === 'string') return this.#giveUp(incoming);
-      if (incoming.height <= height()) {
-        await discardIncoming(files.incoming);
-        return this.#giveUp(`the blocks came sooner than the snapshot of block ${incoming.height}`);
-      }
       this.#keptHeight = incoming.height;
-      this.hooks.installed(incoming.height, await installSnapshot(files.blocks, genesis, incoming, votes(), keep));
+      const isWanted = (): boolean => (keep ? height() === began : height() < incoming.height);
+      const installed = isWanted() && (await installSnapshot(files.blocks, genesis, incoming, votes(), { keep, isWanted }));
+      if (installed) return this.hooks.installed(incoming.height, installed.keptIn);
+      await discardIncoming(files.incoming);
+      this.#giveUp(`the blocks came sooner than the snapshot of block ${incoming.height}`);
     } catch (error) {
       if (!(error instanceof NodeError) || error.code !== 'BadSnapshot') throw notStored(error);
       this.#giveUp(error.message);
