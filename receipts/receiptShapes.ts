@@ -54,11 +54,12 @@ export const statementShape: Shape<Statement> = object({
 const base64 = (maxBytes: number): Shape<string> =>
   pattern(new RegExp(`^[A-Za-z0-9+/]{0,${Math.ceil(maxBytes / 3) * 4}}={0,2}$`), 'base64 with padding');
 
-const envelopeShape: Shape<DsseEnvelope> = object({
-  payloadType: literal(PAYLOAD_TYPE),
-  payload: base64(MAX_STATEMENT_BYTES),
-  signatures: array(object({ keyid: hex(32), sig: base64(64) }), 1, 64),
-});
+const envelopeShape = (fewest: number, most: number): Shape<DsseEnvelope> =>
+  object({
+    payloadType: literal(PAYLOAD_TYPE),
+    payload: base64(MAX_STATEMENT_BYTES),
+    signatures: array(object({ keyid: hex(32), sig: base64(64) }), fewest, most),
+  });
 
 const inclusionShape: Shape<InclusionProof> = object({
   leafIndex: integer(),
@@ -66,13 +67,11 @@ const inclusionShape: Shape<InclusionProof> = object({
   path: array(hex(32), 0, 53),
 });
 
-export const bundleShape: Shape<ReceiptBundle> = object(
-  {
-    version: literal(1),
-    envelope: envelopeShape,
-    inclusion: inclusionShape,
-    header: blockHeaderShape,
-    certificate: certificateShape,
-  },
-  { validatorSet: validatorSetShape, steps: array(setStepShape, 0, MAX_SET_STEPS) },
-);
+const bundleWith = (envelope: Shape<DsseEnvelope>): Shape<ReceiptBundle> =>
+  object(
+    { version: literal(1), envelope, inclusion: inclusionShape, header: blockHeaderShape, certificate: certificateShape },
+    { archiveCopy: literal(true), validatorSet: validatorSetShape, steps: array(setStepShape, 0, MAX_SET_STEPS) },
+  );
+const [signedShape, archiveCopyShape] = [bundleWith(envelopeShape(1, 64)), bundleWith(envelopeShape(0, 0))];
+
+export const bundleShape: Shape<ReceiptBundle> = (value, path) => ((value as Partial<ReceiptBundle> | null)?.archiveCopy === true ? archiveCopyShape : signedShape)(value, path);

@@ -133,6 +133,8 @@ export interface SetStep {
 export interface ReceiptBundle {
   version: 1;
   envelope: DsseEnvelope;
+  /** Handed out by a relay where no validator has it any more: the envelope has no signature, which would only tell who handed it out (docs/adr/0035). */
+  archiveCopy?: true;
   inclusion: InclusionProof;
   header: BlockHeader;
   certificate: Certificate;

@@ -17,7 +17,7 @@ export interface DisputeSpec {
   category: 'Scheduling' | 'Performance' | 'Economic' | 'Security' | 'Governance';
   /** What the ledger carries out when the case is upheld. */
   remedy: 'Compensation' | 'ReverseSlash' | 'RemoveNode' | 'TerminateAgreement' | 'AnnulProposal';
-  /** Account that it is against: its Ed25519 public key, hex; none where it is the network itself (Compensation from its insurance fund too). */
+  /** Account that it is against: its Ed25519 public key, hex; none where it is the network itself (from protocol version 2 on, Compensation from its insurance fund too). */
   respondent: string;
   /** slash/<id>, agreement/<hash>, proposal/<id>, validator/<key> or node/<name>. */
   subject: string;

@@ -1,5 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { PodFacts } from '../../policy/types.js';
+import { archiveCopyOf, testBundles, testFacts } from '../../receipts/testing/testReceipts.js';
+import { testValidators } from '../../receipts/testing/testValidators.js';
 import { signInstruction } from '../client/instructions.js';
 import type { Payloads } from '../types.js';
 import { checkTransaction } from './checkTransaction.js';
@@ -101,6 +103,7 @@ describe('a transaction of a form that protocol version 2 brought', () => {
   const instruction = () => signInstruction(chain.genesis.chainId, { type: 'proposal.submit', payload: proposal, serial: 1 }, keyOf('bank'));
   const spread = { topologyKey: 'rack', maxSkew: 1, minDomains: 1, hard: true, selector: {}, nodeTaintsPolicy: 'Honor' } as const;
   const verdictOn = (pod: Partial<PodFacts>) => chain.verdict(chain.facts('a', { pod: { ...chain.facts('a').pod!, ...pod } }));
+  const archived = { type: 'receipt', bundle: archiveCopyOf(testBundles(testValidators(4), [testFacts(0)])[0]!) } as const;
   const ofVersion2: [name: string, sign: () => string][] = [
     ['a vote on roles', () => chain.sign('operator', 'proposal.submit', proposal)],
     ['the same, carried', () => chain.sign('operator', 'instruction.carry', instruction())],
@@ -115,6 +118,8 @@ describe('a transaction of a form that protocol version 2 brought', () => {
     ['an invalid block that was proposed', () => chain.sign('operator', 'evidence.proposal', samplePayloads['evidence.proposal']())],
     ['an agreement on the text of its policies', () => chain.sign('operator', 'agreement.deploy', agreementDeploy('other', { spec: agreementSpec({ terms: { ...agreementSpec().terms, policyHashes: {} } }) }))],
     ['an agreement for one chain', () => chain.sign('operator', 'agreement.deploy', agreementDeploy('other', { spec: agreementSpec({ terms: { ...agreementSpec().terms, chainId: 'a' } }) }))],
+    ["a case with an archive's copy", () => chain.sign('bank', 'case.open', { ...samplePayloads['case.open'](), evidence: [archived] })],
+    ["an archive's copy as evidence", () => chain.sign('bank', 'case.evidence', { ...samplePayloads['case.evidence'](), evidence: archived })],
     ['the name of a tenant', () => chain.sign('operator', 'tenant.assign', samplePayloads['tenant.assign']())],
   ];
 

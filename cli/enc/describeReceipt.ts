@@ -13,11 +13,11 @@ export function signersText(set: ValidatorSet, signers: readonly number[]): stri
   return `${signers.length} of ${length} (${quorum(length, set.quorumPercent)} needed): ${namesOf(set, signers).join(', ')}`;
 }
 
-export function checksOf(receipt: VerifiedReceipt, { inclusion, header }: ReceiptBundle): [check: string, found: string][] {
+export function checksOf(receipt: VerifiedReceipt, { inclusion, header, archiveCopy }: ReceiptBundle): [check: string, found: string][] {
   const { statement, height, timestamp, blockHash, round, set, changes, signers, servers } = receipt;
   return [
     ['statement', `canonical in-toto statement of receipt ${statement.predicate.receiptId}`],
-    ['signature', `this copy is signed by ${servers.join(', ')} (Ed25519, DSSE)`],
+    ['signature', archiveCopy ? "none: this is an archive's copy, which the certificate below proves" : `this copy is signed by ${servers.join(', ')} (Ed25519, DSSE)`],
     ['log inclusion', `entry ${inclusion.leafIndex} of ${inclusion.treeSize}: ${inclusion.path.length} hashes lead to log root ${header.logRoot}`],
     ['header', `block ${height} of chain ${header.chainId} at ${timeOf(timestamp)}, hash ${blockHash}`],
     ...(changes === 0 ? [] : [['validator set', `${changes} ${changes === 1 ? 'change' : 'changes'} since the trusted one, each certified by the set before it`] as [string, string]]),

@@ -46,3 +46,5 @@ export function testBundles(validators: TestValidators, facts: OperationFacts[],
     validatorSet: validators.set,
   }));
 }
+
+export const archiveCopyOf = (bundle: ReceiptBundle): ReceiptBundle => ({ ...bundle, envelope: { ...bundle.envelope, signatures: [] }, archiveCopy: true });

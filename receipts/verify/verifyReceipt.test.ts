@@ -6,7 +6,7 @@ import { ed25519FromSeed } from '../../crypto/ed25519.js';
 import { canonicalJson } from '../../crypto/canonicalJson.js';
 import { fromBase64, fromUtf8, toBase64, utf8 } from '../../crypto/encoding.js';
 import { signEnvelope } from '../dsse.js';
-import { testBundles, testFacts } from '../testing/testReceipts.js';
+import { archiveCopyOf, testBundles, testFacts } from '../testing/testReceipts.js';
 import { testCertificate, testHeader, testValidators } from '../testing/testValidators.js';
 import { PAYLOAD_TYPE, type ReceiptBundle } from '../types.js';
 import { MAX_BUNDLE_BYTES, readBundle } from './readBundle.js';
@@ -36,6 +36,18 @@ describe('verifyReceipt', () => {
     const [file, genesis] = ['receipt', 'genesis'].map((name) => readFileSync(`docs/receipt-example/${name}.json`, 'utf8')) as [string, string];
     const reading = readBundle(file);
     expect(reading.ok && verifyReceipt(reading.bundle, JSON.parse(genesis) as Trust)).toMatchObject({ ok: true, changes: 1, signers: [0, 1, 2, 3, 5, 6] });
+  });
+
+  it("accepts an archive's copy by its certificate, but none that merely lost its signature", () => {
+    const copy = archiveCopyOf(bundle);
+    expect(readAndVerify(JSON.stringify(copy))).toMatchObject({ ok: true, signers: [0, 1, 2], servers: [] });
+    const others = [
+      { ...bundle, envelope: copy.envelope },
+      { ...copy, envelope: bundle.envelope },
+      { ...copy, envelope: { ...resigned((text) => text.replace('refused', 'allowed')), signatures: [] } },
+      { ...copy, certificate: testCertificate(validators, bundle.header, [0, 1]) },
+    ];
+    expect(others.map((other) => verifyReceipt(other, trust))).toMatchObject([{ code: 'Malformed' }, { code: 'Malformed' }, { code: 'NotInLog' }, { code: 'NoQuorum' }]);
   });
 
   const stranger = ed25519FromSeed('99'.repeat(32));

@@ -28,7 +28,7 @@ export interface VerifiedReceipt {
   /** Indices in it of the validators that finalised the block, and of those that signed this copy of the receipt: the set's, then all others known by the steps. */
   signers: number[];
   servedBy: number[];
-  /** Names of the latter. */
+  /** Names of the latter; none of an archive's copy. */
   servers: string[];
 }
 
@@ -56,10 +56,8 @@ export function verifyReceipt(bundle: ReceiptBundle, trust: Trust): VerifiedRece
   if (!certified.ok) return certified;
   const { set } = certified;
   const servers = [...set.validators, ...sets.flatMap((one) => (one.set === set ? [] : one.set.validators))];
-  const signed = verifyEnvelope(
-    envelope,
-    servers.map((validator) => validator.ed25519PublicKey),
-  );
+  const keys = servers.map((validator) => validator.ed25519PublicKey);
+  const signed = bundle.archiveCopy ? { ok: true as const, signers: [] } : verifyEnvelope(envelope, keys);
   if (!signed.ok) return signed;
   return {
     ok: true,

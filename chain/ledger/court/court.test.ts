@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { sha256Hex } from '../../../crypto/hash.js';
 import { SparseMerkleTree } from '../../../crypto/sparseMerkleTree.js';
-import { testBundles, testFacts } from '../../../receipts/testing/testReceipts.js';
+import { archiveCopyOf, testBundles, testFacts } from '../../../receipts/testing/testReceipts.js';
 import { testCertificate, testHeader } from '../../../receipts/testing/testValidators.js';
 import { ballotCommitment, evidenceCommitment } from '../../courtBallot.js';
 import type { CourtPayloads } from '../../courtTypes.js';
@@ -341,6 +341,12 @@ it.each([[1, 'BadEvidence'], [2, 'Filed']])('under protocol version %i, a receip
   const steps = [{ header, certificate: testCertificate(validators, header, [0]), set: validators.set }];
   const bundle = { ...testBundles(validators, [testFacts(0)])[0]!, steps };
   expect(chain.run('bank', 'case.evidence', { caseId: open(), evidence: { type: 'receipt', bundle } })).toMatchObject({ code });
+});
+
+it("takes an archive's copy of a receipt since protocol version 2", () => {
+  chain = new GovernedChain(governedGenesis({ protocol: 2 }));
+  for (let block = 0; block < 10; block++) chain.pass(1_000);
+  expect(chain.run('bank', 'case.evidence', { caseId: open(), evidence: { type: 'receipt', bundle: archiveCopyOf(testBundles(validators, [testFacts(0)])[0]!) } })).toMatchObject({ code: 'Filed' });
 });
 
 describe('refused', () => {

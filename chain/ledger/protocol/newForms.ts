@@ -1,4 +1,5 @@
 // Transactions of a form that version 1 does not know: a program from before it refuses their whole block, and so does this one until version 2 is in force.
+import type { Evidence } from '../../courtTypes.js';
 import type { Payloads, TransactionBody, TransactionType } from '../../types.js';
 import { LedgerError } from '../ledgerError.js';
 import type { StateReader } from '../state.js';
@@ -6,6 +7,8 @@ import { protocolAt } from './protocol.js';
 
 /** Version 1 takes no more kinds of extended resources of a node. */
 const DEVICES_OF_VERSION_1 = 16;
+
+const isArchiveCopy = (evidence: Evidence): boolean => evidence.type === 'receipt' && evidence.bundle.archiveCopy === true;
 
 const isNew: { readonly [T in TransactionType]?: (payload: Payloads[T]) => boolean } = {
   'admission.verdict': ({ facts: { pod } }) => pod?.gated !== undefined || (pod?.constraints?.spread ?? []).some((term) => (term.nodeAffinityPolicy ?? term.nodeTaintsPolicy) !== undefined),
@@ -16,7 +19,8 @@ const isNew: { readonly [T in TransactionType]?: (payload: Payloads[T]) => boole
   'placement.request': ({ volumes }) => volumes !== undefined,
   'proposal.submit': ({ content }) =>
     content.kind === 'AccountRoles' || (content.kind === 'Termination' && content.successor !== undefined) || (content.kind === 'EconomicParameter' && content.changes.identityRequired !== undefined),
-  'case.open': ({ remedy, subject }) => remedy === 'AnnulProposal' || subject.startsWith('proposal/'),
+  'case.open': ({ remedy, subject, evidence }) => remedy === 'AnnulProposal' || subject.startsWith('proposal/') || evidence.some(isArchiveCopy),
+  'case.evidence': ({ evidence }) => isArchiveCopy(evidence),
   'instruction.carry': (instruction) => isOfVersion2(instruction),
   'account.transfer': () => true,
   'tenant.assign': () => true,

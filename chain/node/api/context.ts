@@ -52,8 +52,8 @@ export interface ShownHead {
 }
 export interface ApiContext {
   genesis: Genesis;
-  /** That signs the receipts' envelopes. */
-  keys: Pick<ValidatorKeys, 'ed25519'>;
+  /** That signs the receipts' envelopes; a relay has none, and gives an archive's copies. */
+  keys?: Pick<ValidatorKeys, 'ed25519'>;
   version: string;
   store: BlockStore;
   snapshots: SnapshotFiles;

@@ -1,5 +1,5 @@
-// GET /v1/receipts/{id}, /v1/receipts: bundles that verify offline, their envelopes signed by this validator.
-import { utf8 } from '../../../crypto/encoding.js';
+// GET /v1/receipts/{id}, /v1/receipts: bundles that verify offline, their envelopes signed if this is a validator.
+import { toBase64, utf8 } from '../../../crypto/encoding.js';
 import { signEnvelope } from '../../../receipts/dsse.js';
 import { PAYLOAD_TYPE, type ReceiptBundle } from '../../../receipts/types.js';
 import { setAt } from '../../ledger/validators/validatorSets.js';
@@ -25,9 +25,10 @@ export function receiptBundle({ store, keys, sets }: Pick<ApiContext, 'store' | 
   const { header, certificate } = (receipt && store.header(place.height)) ?? {};
   if (!receipt || !header || !certificate) return undefined;
   const steps = setSteps({ store, sets });
+  const payload = utf8(receipt.payload);
   return {
     version: 1,
-    envelope: signEnvelope(PAYLOAD_TYPE, utf8(receipt.payload), keys.ed25519),
+    ...(keys ? { envelope: signEnvelope(PAYLOAD_TYPE, payload, keys.ed25519) } : { envelope: { payloadType: PAYLOAD_TYPE, payload: toBase64(payload), signatures: [] }, archiveCopy: true }),
     inclusion: store.log.inclusionProof(receipt.leaf, header.logSize),
     header,
     certificate,

@@ -7,8 +7,34 @@ import { EndpointPool } from '../../client/endpointPool.js';
 import { DEFAULT_TIMING } from '../../client/timing.js';
 import { forwardSigned } from './forwardSigned.js';
 
-/** Of a relay whose log has 400 entries. */
-const through = (pool: object, timeoutMs = 1_000) => ({ pool: pool as EndpointPool, timeoutMs, reaches: (size: number) => Promise.resolve(size <= 400) });
+const [KEPT, OTHER] = ['aa', 'bb'].map((byte) => byte.repeat(32));
+/** Of a relay whose log has 400 entries, and which has the blocks from 10 on. */
+const through = (pool: object, timeoutMs = 1_000) => ({
+  pool: pool as EndpointPool,
+  timeoutMs,
+  reaches: (size: number) => Promise.resolve(size <= 400),
+  has: (id: string) => id === KEPT,
+  hasBefore: (height: number) => height > 10,
+});
+
+it.each<[string, string, number | 'silent', string, 'own' | number]>([
+  ['a receipt that a validator has', `/${KEPT}`, 200, '{}', 200],
+  ['one that it has dropped', `/${KEPT}`, 410, '{}', 'own'],
+  ['one from before its snapshot', `/${KEPT}`, 404, '{}', 'own'],
+  ['one that it keeps back', `/${KEPT}`, 'silent', '', 'own'],
+  ['one that the relay lacks too', `/${OTHER}`, 410, '{}', 410],
+  ['a whole list', '?kind=Pod', 200, '{"receipts":[]}', 200],
+  ['a list that the relay has more of', '?kind=Pod', 200, '{"receipts":[],"prunedBefore":11}', 'own'],
+  ['a list that it has no more of', '?kind=Pod', 200, '{"receipts":[],"prunedBefore":10}', 200],
+  ['a list that nobody gives', '?kind=Pod', 'silent', '', 'own'],
+])('who answers for %s', async (_, rest, status, body, by) => {
+  const ordered = () => [{ transport: { text: () => (status === 'silent' ? new Promise(() => undefined) : Promise.resolve({ status, type: 'application/json', body })) } }];
+  const answered = new Promise((resolve) => {
+    const response = { writeHead: resolve, end: vi.fn() } as unknown as ServerResponse;
+    forwardSigned(through({ ordered }, 300), () => resolve('own'), { add: vi.fn() } as unknown as HeldBytes)({ method: 'GET', url: `/v1/receipts${rest}`, headers: {} } as IncomingMessage, response);
+  });
+  expect(await answered).toBe(by);
+});
 
 it.each([
   [['400'], 200, /^log\n400\n/],

@@ -1,4 +1,4 @@
-// What only a validator can sign is asked of one: receipts, whose envelopes carry its signature, the log's cosigned checkpoint, and who is missing while the chain is halted. Who reads them verifies them.
+// What only a validator can sign is asked of one: receipts, whose envelopes carry its signature, the log's cosigned checkpoint, and who is missing while the chain is halted. Who reads them verifies them. Receipts that no validator gives, the relay gives itself, as an archive's copies.
 import { randomUUID } from 'node:crypto';
 import type { RequestListener } from 'node:http';
 import type { HeldBytes } from '../../../api/heldBytes.js';
@@ -9,6 +9,10 @@ import { ApiError } from '../api/apiError.js';
 
 /** No dot, percent sign or backslash in the path: "receipts/../blocks" would be asked as another. */
 const SIGNED = /^\/v1\/(receipts(\/[\w/-]*)?(\?|$)|log\/checkpoint$|halt$)/;
+const ONE_RECEIPT = /^\/v1\/receipts\/([0-9a-f]{64})$/;
+const SEARCH = '/v1/receipts?';
+/** The last member of a search's answer, which can have megabytes. */
+const PRUNED_BEFORE = /"prunedBefore":(\d+)\}$/;
 const CHECKPOINT = '/v1/log/checkpoint';
 /** The header that names the relays that a request has come through: they may follow each other. */
 const PASSED = 'bpci-relays';
@@ -26,6 +30,10 @@ export interface Forwarding {
   timeoutMs: number;
   /** Whether the relay's own log has so many entries, at once or in a moment. */
   reaches: (logSize: number) => Promise<boolean>;
+  /** Whether it has this receipt itself. */
+  has: (receiptId: string) => boolean;
+  /** Whether it has the newest receipts, and some from before this height. */
+  hasBefore: (height: number) => boolean;
 }
 
 /** Everything else goes to `own`. */
@@ -41,8 +49,19 @@ export function forwardSigned(forwarding: Forwarding, own: RequestListener, held
     };
     const passed = request.headers[PASSED]?.toString().split(',') ?? [];
     if (passed.includes(self) || passed.length >= MAX_RELAYS) return reply(notYet(`no validator answers within ${MAX_RELAYS} relays; try again, or ask one of them`));
-    void ask(forwarding, url, { [PASSED]: [...passed, self].join(',') }).then(reply);
+    const asked = ask(forwarding, url, { [PASSED]: [...passed, self].join(',') });
+    void isOwnBetter(forwarding, url, asked).then(async (isBetter) => (isBetter ? own(request, response) : reply(await asked)));
   };
+}
+
+/** Whether the relay has receipts that the validators have dropped, or do not give while the caller still waits. */
+async function isOwnBetter({ has, hasBefore, timeoutMs }: Forwarding, path: string, asked: Promise<Answer>): Promise<boolean> {
+  const id = ONE_RECEIPT.exec(path)?.[1];
+  if (id === undefined ? !path.startsWith(SEARCH) : !has(id)) return false;
+  if (!(await settlesWithin(asked, (2 * timeoutMs) / 3))) return true;
+  const { status, body } = await asked;
+  const prunedBefore = PRUNED_BEFORE.exec(body.slice(-40))?.[1];
+  return status !== 200 || (prunedBefore !== undefined && hasBefore(Number(prunedBefore)));
 }
 
 /** The best first, and the next beside one that is slow, until one has what is asked for; else the refusal that tells most. */

@@ -40,7 +40,7 @@ import { adoptInstalled, installSnapshot, notStored, warnOfKept } from '../snaps
 import { SnapshotFiles } from '../snapshot/snapshotFiles.js';
 import { disk, makeDirectory, replaceFile } from '../storage/durableFile.js';
 import { acquireExclusiveLock, type ExclusiveLock } from '../storage/exclusiveLock.js';
-import { forwardSigned } from './forwardSigned.js';
+import { forwardSigned, type Forwarding } from './forwardSigned.js';
 import { keepingUp, type Look } from './keepingUp.js';
 
 /** What it serves at rest is so much older than what the validators have, by blocks that change nothing but who was heard when. */
@@ -83,7 +83,7 @@ export class Relay {
   readonly #metrics = new NodeMetrics(() => this.status(), () => this.config.dataDir);
   readonly #listeners = new Set<(height: number) => void>();
   readonly #stopped = new AbortController();
-  /** Only for the API's context: what a validator signs is forwarded. */
+  /** Only for its lock and its status: it signs nothing. */
   readonly #identity = generateEd25519();
   #chain!: ChainState;
   #lock: ExclusiveLock | undefined;
@@ -121,7 +121,7 @@ export class Relay {
       this.#chain = await ChainState.open(files.blocks, genesis, changes);
       // For export and replay; only now is it known to be that of the chain here.
       if (!existsSync(files.genesis)) await replaceFile(disk, files.genesis, utf8(`${JSON.stringify(genesis, null, 2)}\n`), 0o644);
-      const listener = apiListener(this.#context(), (own, held) => forwardSigned({ pool: this.#pool, timeoutMs: DEFAULT_TIMING.requestMs, reaches: (size) => this.#reaches(size) }, own, held));
+      const listener = apiListener(this.#context(), (own, held) => forwardSigned(this.#forwarding(), own, held));
       this.#servers.push(await listen(listener, { ...api, flag: '--api-port' }));
       this.#servers.push(await listenForMetrics(this.#metrics, () => this.status(), metrics));
     } catch (error) {
@@ -362,10 +362,20 @@ export class Relay {
     return isThere();
   }
 
+  #forwarding(): Forwarding {
+    const { store } = this.#chain;
+    return {
+      pool: this.#pool,
+      timeoutMs: DEFAULT_TIMING.requestMs,
+      reaches: (size) => this.#reaches(size),
+      has: (id) => (store.place(id)?.height ?? -1) >= store.bodiesFrom,
+      hasBefore: (height) => store.bodiesFrom < height && !this.status().syncing,
+    };
+  }
+
   #context(): ApiContext {
     return {
       genesis: this.config.genesis,
-      keys: { ed25519: this.#identity },
       version: VERSION,
       store: this.#chain.store,
       snapshots: new SnapshotFiles(homeFiles(this.config.dataDir).snapshots),
