@@ -10,7 +10,7 @@ import { createMetrics as webhookMetrics } from '../webhooks/metrics.js';
 const chart = (...file: string[]) => readFileSync(path.join('charts/mainnet', ...file), 'utf8');
 const rules = chart('templates', 'monitoring.yaml');
 const asked = rules + chart('files', 'dashboard.json');
-const ofChart = { 'Validators and relays': new NodeMetrics(() => undefined as never, () => '.'), Operator: operatorMetrics(), Webhooks: webhookMetrics() };
+const ofChart = { 'Validators and relays': new NodeMetrics(() => undefined as never, () => undefined as never), Operator: operatorMetrics(), Webhooks: webhookMetrics() };
 const counted = new Set(Object.values(ofChart).flatMap(({ registry }) => registry.getMetricsAsArray().map(({ name }) => name)));
 
 const METRICS_PAGE = `# Metrics

@@ -12,7 +12,8 @@ const validator = (address: string, connected: boolean) => ({ index: 0, address,
 const status = (index: number | null, validators: NodeStatus['validators']) =>
   ({ height: 7, round: 0, peersConnected: 0, mempool: { size: 0, bytes: 0 }, halted: null, index, validators }) as unknown as NodeStatus;
 const missingIn = (text: string) => text.split('\n').filter((line) => line.startsWith('bpci_validator_missing{'));
-const metricsOf = (now: () => NodeStatus) => new NodeMetrics(now, () => '.');
+const kept = () => ({ folder: '.', from: 1 });
+const metricsOf = (now: () => NodeStatus) => new NodeMetrics(now, kept);
 
 describe('NodeMetrics', () => {
   it('tells which validators have no link, and forgets one that left the set', async () => {
@@ -56,7 +57,7 @@ describe('NodeMetrics', () => {
 
 describe('of the ledger', () => {
   const linesOf = (world: EconomyWorld, prefix: string, now = status(0, [])) => {
-    const metrics = new NodeMetrics(() => now, () => '.', () => ({ ...world, header: world.block }) as unknown as LedgerHead);
+    const metrics = new NodeMetrics(() => now, kept, () => ({ ...world, header: world.block }) as unknown as LedgerHead);
     return async () => (await metrics.text()).split('\n').filter((line) => line.startsWith(prefix));
   };
 

@@ -16,6 +16,7 @@ const EVIDENCE: readonly EvidenceKind[] = ['proposal', 'prepare', 'commit', 'rou
 export class NodeMetrics {
   readonly registry = new Registry();
   readonly #height = this.#gauge('bpci_height', 'Height of the last final block');
+  readonly #oldest = this.#gauge('bpci_oldest_block', 'Height of the first block that is kept here with its receipts; 1: the whole chain');
   readonly #round = this.#gauge('bpci_round', 'Round of the height that is being decided');
   readonly #peers = this.#gauge('bpci_peers_connected', 'Validators with a link to this one');
   readonly #mempoolSize = this.#gauge('bpci_mempool_transactions', 'Transactions waiting for a block');
@@ -53,10 +54,10 @@ export class NodeMetrics {
   readonly withheld = this.#counter('bpci_withheld_transactions_total', 'Transactions that a validator had and left out of its block, which had room', ['validator']);
   readonly evidence = this.#counter('bpci_evidence_total', 'Proofs of conflicting votes', ['kind']);
 
-  /** `folder`: where the chain is kept. `head`: of a validator. */
+  /** `kept`: where the chain is kept, and from which block on. `head`: of a validator. */
   constructor(
     private readonly status: () => NodeStatus,
-    private readonly folder: () => string,
+    private readonly kept: () => { folder: string; from: number },
     private readonly head?: () => LedgerHead,
   ) {
     this.#gauge('process_start_time_seconds', 'When the process started').set(Math.round(performance.timeOrigin / 1_000));
@@ -67,6 +68,8 @@ export class NodeMetrics {
   async text(): Promise<string> {
     const { height, round, peersConnected, mempool, halted, index, validators, syncing } = this.status();
     this.#height.set(height);
+    const { folder, from } = this.kept();
+    this.#oldest.set(from);
     this.#round.set(round);
     this.#peers.set(peersConnected);
     this.#mempoolSize.set(mempool.size);
@@ -80,7 +83,7 @@ export class NodeMetrics {
     this.#processor.inc((user + system) / 1e6);
     const { used_heap_size: used, heap_size_limit: limit } = getHeapStatistics();
     this.#heap.set(used / limit);
-    const { bavail, blocks, bsize } = await statfs(this.folder());
+    const { bavail, blocks, bsize } = await statfs(folder);
     this.#volumeFree.set(bavail * bsize);
     this.#volumeSize.set(blocks * bsize);
     this.#missing.reset();

@@ -75,7 +75,7 @@ export class Validator {
   readonly #pool = new Mempool();
   readonly #pace = new Pace(this.#pool, { work: () => this.#driver.work(), accepted: ({ id }) => this.#accepted(id) });
   readonly #listeners = new Set<(height: number) => void>();
-  readonly metrics = new NodeMetrics(() => this.status(), () => this.config.home, () => this.#chain);
+  readonly metrics = new NodeMetrics(() => this.status(), () => ({ folder: this.config.home, from: this.#chain.store.bodiesFrom }), () => this.#chain);
   readonly #roster: Roster;
   readonly #condition: ToldCondition;
   #chain!: ChainState;

@@ -14,6 +14,9 @@ tests:
       - { series: 'bpci_volume_size_bytes{pod="validator-0"}', values: 100x180 }
       - { series: bpci_height, values: 100+15x180 }
       - { series: 'bpci_height{container="relay",pod="relay-0"}', values: 95+15x180 }
+      # A validator may drop blocks, and a relay may have begun with a snapshot long ago.
+      - { series: 'bpci_oldest_block{container="validator",pod="validator-0"}', values: 1+15x180 }
+      - { series: 'bpci_oldest_block{container="relay",pod="relay-0"}', values: 50x180 }
       # Away for ten minutes.
       - { series: 'bpci_height{container="relay",pod="relay-1"}', values: 95+15x39 stale _x19 995+15x120 }
       - { series: bpci_account_balance, values: 100x180 }
@@ -55,6 +58,7 @@ tests:
       - { series: 'bpci_volume_size_bytes{pod="validator-0"}', values: 100x180 }
       - { series: 'bpci_height{container="relay",pod="relay-0"}', values: 1+15x19 286x160 }
       - { series: 'bpci_height{container="relay",pod="relay-1"}', values: 1+15x19 stale }
+      - { series: 'bpci_oldest_block{container="relay",pod="relay-0"}', values: 1x19 280x160 }
       - { series: bpci_mempool_transactions, values: 0x19 1001x160 }
       - { series: 'bpci_evidence_total{kind="commit"}', values: 0x19 1x160 }
       # Series with a code in them begin with the first such answer.
@@ -81,6 +85,7 @@ tests:
         exp_samples:
           - { labels: '{alertname="ValidatorEvidence"}', value: 10 }
           - { labels: '{alertname="HiddenPod"}', value: 10 }
+          - { labels: '{alertname="HistoryLost"}', value: 10 }
           - { labels: '{alertname="ConfigurationTampered"}', value: 10 }
           - { labels: '{alertname="ClusterEnding"}', value: 10 }
           - { labels: '{alertname="ChainHalted"}', value: 10.5 }

@@ -80,7 +80,7 @@ export interface RelayHooks {
 
 export class Relay {
   readonly #pool: EndpointPool;
-  readonly #metrics = new NodeMetrics(() => this.status(), () => this.config.dataDir);
+  readonly #metrics = new NodeMetrics(() => this.status(), () => ({ folder: this.config.dataDir, from: this.#chain.store.bodiesFrom }));
   readonly #listeners = new Set<(height: number) => void>();
   readonly #stopped = new AbortController();
   /** Only for its lock and its status: it signs nothing. */

@@ -117,6 +117,7 @@ it.each([
   const target = await grow(2);
   await until('the relay to follow', async () => ((await (await fetch(`http://127.0.0.1:${api}/v1/status`)).json()) as { height: number }).height >= target);
   expect((await error(`http://127.0.0.1:${api}/v1/blocks/1`)).status).toBe(410);
+  expect(Number(/^bpci_oldest_block (\d+)$/m.exec(await (await fetch(`http://127.0.0.1:${metrics}/metrics`)).text())![1])).toBeGreaterThan(1);
 }, 60_000);
 
 /** A new relay that follows a validator with all blocks, by a proxy. `meddle`: true where it has answered the request itself. */

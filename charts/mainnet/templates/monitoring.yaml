@@ -61,6 +61,12 @@ spec:
           annotations:
             summary: A relay is down or does not follow the chain. Its readers get old answers, and it may miss blocks that validators drop.
             runbook_url: {{ $runbooks }}/relay-missing.md
+        - alert: HistoryLost
+          expr: max by (pod) (bpci_oldest_block{container="relay"}) > min by (pod) (min_over_time(bpci_oldest_block{container="relay"}[6h]))
+          labels: { severity: warning, namespace: {{ $namespace }} }
+          annotations:
+            summary: A relay began anew with a snapshot, and no longer serves the receipts from before it.
+            runbook_url: {{ $runbooks }}/history-lost.md
         {{- end }}
         - alert: WebhookErring
           # For longer than the rate remembers a single one. Those codes blame the request, and a webhook that is not ready has no certificate.
