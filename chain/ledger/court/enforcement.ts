@@ -127,7 +127,7 @@ export function enforceForGood(state: Overlay, block: BlockContext, record: Case
 }
 
 /** Version 1 opened a case for a validator's removal against anybody; the validator has no say in it. */
-const isOfAnother = (state: Overlay, { subject, respondent }: CaseRecord): boolean =>
+export const isOfAnother = (state: Overlay, { subject, respondent }: CaseRecord): boolean =>
   subject.startsWith(VALIDATOR) && heirOf(state, subject.slice(VALIDATOR.length)) !== heirOf(state, respondent);
 
 /** The case by which the ledger removes who got that penalty. */

@@ -74,13 +74,17 @@ export function renewRemovals(state: Overlay): void {
   }
 }
 
-/** Version 1 kept the removal of a validator that a quorum's signatures took in again, and did not heed it. */
-export function forgetReturned(state: Overlay): void {
-  const sets = setRecords(state);
+/** Version 1 kept the removal of a validator that a quorum's signatures took in again, and did not heed it. Returns the first block of each one's present term, by subject. */
+export function forgetReturned(state: Overlay): Map<string, number> {
+  const [sets, returned] = [setRecords(state), new Map<string, number>()];
   for (const { subject, height } of state.records<RemovalRecord>(governanceKeys.removal('validator/'))) {
-    const wasIn = sets.filter(({ since }) => since > height).map(({ set }) => set.validators.some(({ ed25519PublicKey }) => `validator/${ed25519PublicKey}` === subject));
-    if (wasIn.at(-1) && wasIn.includes(false)) state.remove(governanceKeys.removal(subject));
+    const lastOut = sets.findLastIndex(({ set }) => !set.validators.some(({ ed25519PublicKey }) => `validator/${ed25519PublicKey}` === subject));
+    const since = lastOut < 0 ? undefined : sets[lastOut + 1]?.since;
+    if (since === undefined || since <= height) continue;
+    state.remove(governanceKeys.removal(subject));
+    returned.set(subject, since);
   }
+  return returned;
 }
 
 /** Version 1 did not write that a case wanted what it found done. */

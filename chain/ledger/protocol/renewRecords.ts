@@ -15,7 +15,6 @@ export function renewRecords(state: Overlay, block: BlockContext): void {
   changeMembers(state, block, (members) => [...members]);
   renewPlaced(state, block);
   renewRemovals(state);
-  forgetReturned(state);
-  renewCases(state, block);
+  renewCases(state, block, forgetReturned(state));
   renewLiabilities(state, (id) => slashOf(state, id).account);
 }

@@ -24,6 +24,17 @@ beforeEach(() => {
 const REMOVED = VALIDATOR_KEYS[3]!;
 const isOnRecord = () => chain.record(governanceKeys.removal(`validator/${REMOVED.publicKey}`)) !== undefined;
 
+/** Takes the fourth validator in or out. */
+function bySignatures(what: 'add' | 'remove'): void {
+  const { hash: expectedSetHash, since: expectedSince } = latestSet(chain.state);
+  const [add, remove] = what === 'add' ? [[{ ...validators.set.validators[3]!, endpoint: '127.0.0.1:1' }], []] : [[], [REMOVED.publicKey]];
+  const change = { expectedSetHash, expectedSince, add, remove, reason: 'a test' };
+  const signatures = VALIDATOR_KEYS.slice(0, 3).map(({ publicKey, privateKey }) => ({ validator: publicKey, signature: toHex(signEd25519(privateKey, changeMessage(chain.genesis.chainId, change))) }));
+  if (what === 'add') chain.run('bank', 'stake.bond', { account: REMOVED.publicKey, name: 'back', amount: 500 * BPI });
+  expect(chain.run('bank', 'validators.change', { ...change, signatures }).code).toBe('SetChanged');
+  for (let i = 0; i < 3; i++) chain.pass(1_000);
+}
+
 function switchToVersion2(): void {
   const { transactionId } = chain.propose({ kind: 'SecurityPatch', version: 2, height: 1 });
   expect(chain.vote(transactionId, [0, 1, 2]).at(-1)!.code).toBe('Executed');
@@ -176,18 +187,46 @@ describe('a case that was opened before', () => {
     for (let i = 0; i < 3; i++) chain.pass(1_000);
     expect([latestSet(chain.state).set.validators.length, isOnRecord()]).toEqual([left, left === 3]);
   });
+
+  describe("and upheld, for a validator's removal", () => {
+    const removal = { remedy: 'RemoveNode', respondent: REMOVED.publicKey, subject: `validator/${REMOVED.publicKey}`, amount: 0 } as const;
+    const endsWith = (caseId: string, isOut: boolean): void => {
+      switchToVersion2();
+      close(caseId);
+      for (let i = 0; i < 3; i++) chain.pass(1_000);
+      expect([latestSet(chain.state).set.validators.length, isOnRecord()]).toEqual([isOut ? 3 : 4, isOut]);
+    };
+
+    it('while that was out, does not hold after its return', () => {
+      const caseId = sue(removal);
+      bySignatures('remove');
+      hear(caseId, 0);
+      bySignatures('add');
+      endsWith(caseId, false);
+    });
+
+    it('after its return, holds', () => {
+      close(hear(sue(removal), 0));
+      bySignatures('add');
+      endsWith(hear(sue(removal), 0), true);
+    });
+
+    it('against somebody else, leaves no mark on one that had to stay', () => {
+      bySignatures('remove');
+      const subject = `validator/${VALIDATOR_KEYS[2]!.publicKey}`;
+      const isMarked = () => chain.record(governanceKeys.removal(subject)) !== undefined;
+      hear(sue({ ...removal, respondent: owner, subject }), 0);
+      expect(isMarked()).toBe(true);
+      switchToVersion2();
+      expect(isMarked()).toBe(false);
+    });
+  });
 });
 
 it.each([true, false])('a validator that the court removed is not held to that, if signatures took it in again (%s)', (returns) => {
   chain.run('visitor', 'evidence.flood', { messages: floodOf(3, FLOOD) });
   for (let i = 0; i < 3; i++) chain.pass(1_000);
-  if (returns) {
-    const { hash: expectedSetHash, since: expectedSince } = latestSet(chain.state);
-    const change = { expectedSetHash, expectedSince, add: [{ ...validators.set.validators[3]!, endpoint: '127.0.0.1:1' }], remove: [], reason: 'a test' };
-    const signatures = VALIDATOR_KEYS.slice(0, 3).map(({ publicKey, privateKey }) => ({ validator: publicKey, signature: toHex(signEd25519(privateKey, changeMessage(chain.genesis.chainId, change))) }));
-    chain.run('bank', 'stake.bond', { account: REMOVED.publicKey, name: 'back', amount: 500 * BPI });
-    expect(chain.run('bank', 'validators.change', { ...change, signatures }).code).toBe('SetChanged');
-  }
+  if (returns) bySignatures('add');
   expect(isOnRecord()).toBe(true);
   switchToVersion2();
   for (const ms of [15 * DAY, 1_000, 1_000]) chain.pass(ms);
