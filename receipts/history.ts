@@ -22,15 +22,25 @@ export const accountScope = (publicKey: string): string => `account/${publicKey}
 /** What of a receipt says whose history it is in. */
 export type Belonging = Pick<ReceiptPredicate, 'object' | 'actor' | 'operationType' | 'details'>;
 
+function namesIn({ details }: Belonging, member: string): string[] {
+  const names = (details as Record<string, unknown> | null | undefined)?.[member];
+  return Array.isArray(names) ? names.filter((name) => typeof name === 'string') : [];
+}
+
+/** Policies, rules and agreements that a vote or the court changed. Receipts name them since protocol version 2. */
+function membersOf(receipt: Belonging): ReceiptObject[] {
+  return namesIn(receipt, 'changedMembers').map((member) => {
+    const [kind = '', name = ''] = member.split('/');
+    return { kind, name };
+  });
+}
+
 /** A heartbeat names no object: one comes each second, mostly for many and to change nothing. It belongs to those that it changed something for, as a node's leaving also does to the Services that it served. */
-function changedBy({ operationType, details }: Belonging): ReceiptObject[] {
-  const namesIn = (member: string): string[] => {
-    const names = (details as Record<string, unknown> | null | undefined)?.[member];
-    return Array.isArray(names) ? names.filter((name) => typeof name === 'string') : [];
-  };
-  if (operationType === 'node.beat') return namesIn('returned').map((name) => ({ kind: 'Node', name }));
+function changedBy(receipt: Belonging): ReceiptObject[] {
+  const { operationType } = receipt;
+  if (operationType === 'node.beat') return namesIn(receipt, 'returned').map((name) => ({ kind: 'Node', name }));
   if (operationType !== 'endpoint.beat' && operationType !== 'node.remove') return [];
-  return namesIn('balanced').map((serviceId) => {
+  return namesIn(receipt, 'balanced').map((serviceId) => {
     const [namespace = '', name = ''] = serviceId.split('/');
     return { kind: 'Service', namespace, name };
   });
@@ -45,7 +55,7 @@ function signersOf({ operationType, details }: Belonging): string[] {
 /** What a receipt belongs to, each once: its object, the object's namespace, the account that sent it, and the one whose instruction that was. */
 export function scopesOf(receipt: Belonging): string[] {
   const objects = receipt.object ? [receipt.object, ...(receipt.operationType === 'node.remove' ? changedBy(receipt) : [])] : changedBy(receipt);
-  const scopes = objects.flatMap(({ kind, namespace = '', name }) => [objectScope(kind, namespace, name), ...(namespace === '' ? [] : [namespaceScope(namespace)])]);
+  const scopes = [...objects, ...membersOf(receipt)].flatMap(({ kind, namespace = '', name }) => [objectScope(kind, namespace, name), ...(namespace === '' ? [] : [namespaceScope(namespace)])]);
   return [...new Set([...scopes, ...[receipt.actor, ...signersOf(receipt)].map(accountScope)])];
 }
 

@@ -19,6 +19,7 @@ import { FINALITY_DUE, judgeFinality, keepCredits } from './rewards/rewardOperat
 import { forgetRemoval, REMOVAL_DUE } from './seen/removals.js';
 import { BREACH_DUE, closeAppealWindow, SLASH_DUE } from './slashing/slash.js';
 import { releaseUnbonding, UNBONDING_DUE } from './staking/stakingOperations.js';
+import { withChangedMembers } from './policySet/changedMembers.js';
 import { postpone, postponement } from './postpone.js';
 import { protocolAt } from './protocol/protocol.js';
 import { renewRecords } from './protocol/renewRecords.js';
@@ -79,8 +80,8 @@ export function beginBlock(state: Overlay, block: BlockContext, leastHaltMs = LE
     try {
       const happened = handlers[kind]!(fork, block, id);
       fork.mustBeWritable();
+      if (happened) events.push(withChangedMembers(happened, happened.object, { state, fork }, block));
       state.adopt(fork);
-      if (happened) events.push(happened);
     } catch (error) {
       faults.push({ due: key, error });
     }

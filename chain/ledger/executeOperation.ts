@@ -1,11 +1,12 @@
 // Executes one valid transaction: takes the fee, asks for the role, runs the operation on a fork, and says what came of it.
-import { stateKeys, type AccountRecord, type Role, type TransactionResult, type TransactionType } from '../types.js';
+import { stateKeys, type AccountRecord, type ObjectReference, type Role, type TransactionResult, type TransactionType } from '../types.js';
 import { mustHaveRole } from './accounts/mustHaveRole.js';
 import { mustAfford, payFee } from './fees/fees.js';
 import { Refusal } from './ledgerError.js';
 import { mustBeRecent } from './mustBeRecent.js';
 import type { BlockContext, Effect, Operation, OperationKind } from './operation.js';
 import { operationKind } from './operations.js';
+import { withChangedMembers } from './policySet/changedMembers.js';
 import { protocolAt } from './protocol/protocol.js';
 import type { Overlay } from './state.js';
 import type { ReadTransaction } from './transactionReader.js';
@@ -26,7 +27,7 @@ export function executeOperation(state: Overlay, block: BlockContext, { id, tran
   const account = state.read<AccountRecord>(stateKeys.account(body.sender))!;
   const object = kind.object(body.payload, state, body.sender);
   const operation = { id, body, payload: body.payload, roles: account.roles, block };
-  const { effect, fault } = settle(state, kind, operation, account);
+  const { effect, fault } = settle(state, kind, operation, account, object);
   // Since version 2: anybody could otherwise name objects that there are not, and every validator remember them for good.
   const isWitnessed = (effect.outcome === 'applied' && effect.code !== 'Absent') || effect.outcome === 'allowed' || WITNESSES.some((role) => account.roles.includes(role));
   const isAbout = (isWitnessed && !kind.isHeartbeat) || protocolAt(state, block.height) < 2;
@@ -38,6 +39,7 @@ function settle(
   kind: OperationKind<TransactionType>,
   operation: Omit<Operation, 'state'>,
   account: AccountRecord,
+  object: ObjectReference | undefined,
 ): { effect: Effect; fault?: unknown } {
   const { body, block } = operation;
   const fork = state.fork();
@@ -46,7 +48,7 @@ function settle(
     mustHaveRole(account, kind.roles, body.type);
     mustAfford(fork.read<AccountRecord>(stateKeys.account(body.sender))!, kind.fee?.(block.parameters) ?? 0);
     mustBeRecent(fork, block, body);
-    const effect = kind.execute({ ...operation, state: fork });
+    const effect = withChangedMembers(kind.execute({ ...operation, state: fork }), object, { state, fork }, block);
     if (protocolAt(state, block.height) >= 2) fork.mustBeWritable();
     state.adopt(fork);
     return { effect };

@@ -109,6 +109,11 @@ export class Overlay implements StateReader {
     for (const [key, change] of this.#changes) yield [key, textOf(change)];
   }
 
+  /** In this layer. */
+  hasWritten(key: string): boolean {
+    return this.#changes.has(key);
+  }
+
   changedKeys(): Iterable<string> {
     return this.#changes.keys();
   }

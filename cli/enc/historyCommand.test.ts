@@ -64,6 +64,8 @@ describe('kubectl enc history', () => {
     [`account/${'ab'.repeat(32)}`, /; but from before this chain had protocol version 2, votes, .* can be missing$/],
     ['namespace/shop', /; but from before this chain had protocol version 2, .* heartbeat .* can be missing$/],
     ['object/Node//eu-1', /can be missing$/],
+    ['object/BisoPolicy//eu-only', /changes by a vote can be missing$/],
+    ['object/Agreement//deal', /its end by the court can be missing$/],
     ['object/Pod/shop/cart-0', undefined],
   ])('does not call the history of %s whole where the chain began with version 1 and it may not be', async (scope, lack) => {
     const { chainId, validatorSet } = genesis;

@@ -87,11 +87,17 @@ export function periodOf({ parts, from, to }: SavedHistory): { after: number | n
   return { after: last?.timestamp ?? null, before: next?.timestamp ?? parts.at(-1)!.header.timestamp + 1 };
 }
 
+const LACKS: readonly [scope: RegExp, what: string][] = [
+  [/^account\//, 'votes, proposals and steps in cases that the operator carried for the account'],
+  [/^(namespace|object\/(Node|Service))\//, 'what a heartbeat of several nodes or endpoints changed'],
+  [/^object\/(BisoPolicy|TrafficRule)\//, 'changes by a vote'],
+  [/^object\/Agreement\//, 'its end by the court'],
+];
+
 /** What nobody can tell to be whole: by version 1 some receipts belonged to others' histories, and no proof here shows when it ended. */
 function lackOf({ saved: { scope }, protocol = 1 }: KnownHistory): string | undefined {
-  if (protocol > 1 || /^object\/(?!Node\/|Service\/)/.test(scope)) return undefined;
-  const lacking = scope.startsWith(accountScope('')) ? 'votes, proposals and steps in cases that the operator carried for the account' : 'what a heartbeat of several nodes or endpoints changed';
-  return `from before this chain had protocol version 2, ${lacking} can be missing`;
+  const lacking = protocol > 1 ? undefined : LACKS.find(([form]) => form.test(scope))?.[1];
+  return lacking && `from before this chain had protocol version 2, ${lacking} can be missing`;
 }
 
 function historyText(history: KnownHistory, flags: Flags): string {
