@@ -5,7 +5,7 @@ import type { Logger } from './logger.js';
 import type { StateReport } from './stateReport.js';
 
 export class ToldCondition {
-  #haltLine: string | undefined;
+  #halt: { line: string; height: number } | undefined;
   #reported: StateReport['state'] | undefined;
 
   constructor(
@@ -20,16 +20,19 @@ export class ToldCondition {
     this.tell(report);
   }
 
+  /** Also when catching up has ended, which may have brought no block. */
   runs(height: number): void {
-    if (this.#haltLine !== undefined) this.logger.info('the chain goes on', { height });
-    this.#haltLine = undefined;
+    if (this.#halt?.height === height) return this.report({ state: 'halted', text: `halted: ${this.#halt.line}` });
+    if (this.#halt) this.logger.info('the chain goes on', { height });
+    this.#halt = undefined;
     this.report({ state: 'running', height, text: `running, block ${height} is final` });
   }
 
-  halted(halt: Halt): void {
+  halted(halt: Halt, height: number): void {
     const line = describeHalt(halt);
-    if (line === this.#haltLine) return;
-    this.#haltLine = line;
+    const isKnown = line === this.#halt?.line;
+    this.#halt = { line, height };
+    if (isKnown) return;
     this.logger.warn('the chain is halted, or goes on without this validator', { code: 'Halted', since: halt.since, missing: halt.missing.map(({ address }) => address), text: line });
     this.report({ state: 'halted', text: `halted: ${line}` });
   }

@@ -410,7 +410,7 @@ export class Validator {
     if (quietIn > 0) return;
     this.#tellHeight();
     const { halted } = this.status();
-    if (halted) this.#condition.halted(halted);
+    if (halted) this.#condition.halted(halted, this.#chain.height);
   }
 
   #tellHeight(): void {

@@ -67,6 +67,8 @@ export interface ApiContext {
   checkpoint(): string | undefined;
   /** Resolves when all that were taken are durable. */
   submit(transactions: string[]): Promise<{ acknowledgements: Acknowledgement[]; refusals: Refusal[] }>;
+  /** Of a relay, which at rest has blocks held back: takes them, and resolves when it has this one, or after a moment. */
+  catchUp?(height: number): Promise<unknown>;
   /** Called after every committed block; returns how to stop it. */
   onCommit(listener: (height: number) => void): () => void;
   /** An error that no client caused. */

@@ -89,6 +89,7 @@ export function historyRoutes(context: ApiContext, longReads: LongReads): Route[
       answer: { type: 'object', required: ['before', 'statements', 'later', 'value', 'proof', 'header', 'certificate'] },
       handle: async (values, { socket }) => {
         const [scope, from, to] = [values.scope as string, values.from as number, values.to as number];
+        await context.catchUp?.(to);
         const { header, certificate, tree } = certified(context);
         if (from > to) throw new ApiError('BadRequest', `parameter "from" is ${from}, expected at most ${to}`, 'from');
         if (to > header.height) throw new ApiError('NotYet', `block ${to} is not final here yet; the head is ${header.height}`);

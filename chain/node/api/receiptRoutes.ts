@@ -47,7 +47,8 @@ export function receiptRoutes(context: ApiContext, longReads: LongReads): Route[
       answer: { type: 'object', required: ['version', 'envelope', 'inclusion', 'header', 'certificate'] },
       handle: ({ id }) => {
         const bundle = receiptBundle(context, id as string);
-        if (!bundle) throw new ApiError('NotFound', `there is no receipt ${id}; it exists as soon as its transaction is final${keptFrom(context.store)}`, 'id');
+        // One that began with a snapshot cannot tell that there is none.
+        if (!bundle) throw new ApiError(context.store.headersFrom > 0 ? 'Pruned' : 'NotFound', `there is no receipt ${id}; it exists as soon as its transaction is final${keptFrom(context.store)}`, 'id');
         return bundle;
       },
     },

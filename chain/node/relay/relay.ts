@@ -36,7 +36,7 @@ import { fetchSnapshot, type FetchOptions } from '../snapshot/fetchSnapshot.js';
 import { httpSources } from '../snapshot/httpSources.js';
 import { ALONE_MS, hasHistory, STUCK_MS } from '../snapshot/snapshotCatchUp.js';
 import { discardIncoming } from '../snapshot/incomingSnapshot.js';
-import { adoptInstalled, installSnapshot, notStored, warnOfKept } from '../snapshot/installSnapshot.js';
+import { adoptInstalled, installSnapshot, notStored, warnOfFormer } from '../snapshot/installSnapshot.js';
 import { SnapshotFiles } from '../snapshot/snapshotFiles.js';
 import { disk, makeDirectory, replaceFile } from '../storage/durableFile.js';
 import { acquireExclusiveLock, type ExclusiveLock } from '../storage/exclusiveLock.js';
@@ -45,7 +45,7 @@ import { keepingUp, type Look } from './keepingUp.js';
 
 /** What it serves at rest is so much older than what the validators have, by blocks that change nothing but who was heard when. */
 const HOLD_MS = 9_000;
-/** For the blocks of a checkpoint that it is to pass on. */
+/** For the blocks of a checkpoint that it is to pass on, or of a history. */
 const REACH_MS = 1_000;
 /** Why a stream is left although nothing is wrong with it. */
 const ASK_ANEW = 'it is asked for in another way';
@@ -176,8 +176,7 @@ export class Relay {
     const { bodiesFrom, height } = this.#chain.store;
     const installed = await installSnapshot(blocks, genesis, found, 0, { keep: keep && height >= bodiesFrom }).catch(fail);
     this.hooks.logger.info('a snapshot was verified; going on from there', { height: found.height });
-    if (installed?.keptIn) warnOfKept(this.hooks.logger, installed.keptIn);
-    else if (height >= bodiesFrom) this.hooks.logger.warn('its own blocks and receipts are dropped for the snapshot', { code: 'HistoryDropped', from: bodiesFrom, to: height });
+    warnOfFormer(this.hooks.logger, this.#chain.store, installed?.keptIn);
     return true;
   }
 
@@ -352,8 +351,7 @@ export class Relay {
   }
 
   /** To listen has the blocks sent that are held back. */
-  async #reaches(logSize: number): Promise<boolean> {
-    const isThere = () => this.#chain.header.logSize >= logSize;
+  async #reaches(isThere: () => boolean): Promise<boolean> {
     if (isThere()) return true;
     let leave!: () => void;
     const reached = new Promise<void>((resolve) => (leave = this.#onCommit(() => void (isThere() && resolve()))));
@@ -362,12 +360,18 @@ export class Relay {
     return isThere();
   }
 
+  /** It listens also if it has the block: who asks may know a later one, and ask again. */
+  #catchUp(height: number): Promise<boolean> {
+    setTimeout(this.#onCommit(() => undefined), REACH_MS).unref();
+    return this.#reaches(() => this.#chain.height >= height);
+  }
+
   #forwarding(): Forwarding {
     const { store } = this.#chain;
     return {
       pool: this.#pool,
       timeoutMs: DEFAULT_TIMING.requestMs,
-      reaches: (size) => this.#reaches(size),
+      reaches: (size) => this.#reaches(() => this.#chain.header.logSize >= size),
       has: (id) => (store.place(id)?.height ?? -1) >= store.bodiesFrom,
       hasBefore: (height) => store.bodiesFrom < height && !this.status().syncing,
     };
@@ -385,6 +389,7 @@ export class Relay {
       haltStatement: () => undefined,
       checkpoint: () => undefined,
       submit: (transactions) => Promise.resolve({ acknowledgements: [], refusals: transactions.map(notHere) }),
+      catchUp: (height) => this.#catchUp(height),
       onCommit: (listener) => this.#onCommit(listener),
       report: (error, request) => this.hooks.logger.error('a request failed', { code: 'Internal', request, error: error instanceof Error ? error.stack : String(error) }),
     };

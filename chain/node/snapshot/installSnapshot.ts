@@ -47,8 +47,10 @@ export async function installSnapshot(blocks: string, genesis: Genesis, incoming
   return keep ? { keptIn: path.join(path.dirname(blocks), folder) } : {};
 }
 
-export function warnOfKept(logger: Logger, keptIn: string): void {
-  logger.warn('its own blocks and receipts are set aside for the snapshot, and not served any more', { code: 'HistorySetAside', keptIn });
+/** What becomes of the blocks of the present store. */
+export function warnOfFormer(logger: Logger, { bodiesFrom, height }: Pick<BlockStore, 'bodiesFrom' | 'height'>, keptIn: string | undefined): void {
+  if (keptIn) logger.warn('its own blocks and receipts are set aside for the snapshot, and not served any more', { code: 'HistorySetAside', keptIn });
+  else if (height >= bodiesFrom) logger.warn('its own blocks and receipts are dropped for the snapshot', { code: 'HistoryDropped', from: bodiesFrom, to: height });
 }
 
 /** What fetching or installing has thrown, with the cure if it is of this machine's disk. */

@@ -59,6 +59,7 @@ it('a validator that never ran begins with a snapshot of the others, votes, and 
   expect(existsSync(files(LAST).incoming)).toBe(false);
   const refused = await error(`${set.endpoint(LAST)}/v1/blocks/1`);
   expect(refused).toMatchObject({ status: 410, code: 'Pruned', message: expect.stringContaining('archive node') });
+  expect(await Promise.all([LAST, 2].map(async (index) => (await error(`${set.endpoint(index)}/v1/receipts/${'ab'.repeat(32)}`)).code))).toEqual(['Pruned', 'NotFound']);
   await set.kill('SIGKILL', 2);
   const target = await grow(3);
   await until('it to go on with two others', async () => (await height(LAST)) >= target);

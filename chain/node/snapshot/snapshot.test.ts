@@ -274,6 +274,14 @@ describe('a snapshot', () => {
     expect(told, 'nor as soon as two are').toEqual([]);
   });
 
+  it('is taken after five minutes where one peer alone is a little ahead: the set may have shrunk', async () => {
+    const { chain, manifest, parts } = await source();
+    const { catchUp, told } = catchingUp([peer('a', manifest, (index) => parts[index])], () => 1, false, undefined, 50);
+    for (let second = 0; second <= 300; second++, vi.advanceTimersByTime(1_000)) catchUp.learned(HEIGHT);
+    await vi.waitFor(() => expect(told).toEqual(['installed, and its own kept']), 10_000);
+    await chain.store.close();
+  });
+
   it('does not take the place of a history that gets a block while the new store is made', async () => {
     const { chain, manifest, parts } = await source();
     const height = (): number => (existsSync(path.join(home, 'blocks-being-made-from-snapshot')) ? 2 : 1);

@@ -14,6 +14,8 @@ const RETRY_AFTER_MS = 60_000;
 export const ALONE_MS = 60_000;
 /** Without a block for so long, though peers are ahead, they have the next one no more. */
 export const STUCK_MS = 60_000;
+/** The same if only a few are a little ahead: those that are away may have the block. Not for ever, for the set may have shrunk, and these few be a quorum with this one. */
+const UNSURE_MS = 300_000;
 /** Peers tell their height more often: after so long without a word it is the links that were away, or this process. */
 const UNHEARD_MS = 20_000;
 
@@ -51,8 +53,8 @@ export class SnapshotCatchUp {
   #notBefore = 0;
   /** Since peers were asked last. The first link tells the height, so at a start only one may have been there to ask. */
   #hasNewLink = false;
-  /** From when to when it was told that it is behind at this height. */
-  #stood = { height: -1, since: 0, until: 0 };
+  /** From when to when it was told that it is behind at this height, and since when by many or by far. */
+  #stood = { height: -1, since: 0, sureSince: 0, until: 0 };
   readonly #stopped = new AbortController();
   /** Names of those that the running attempt asks, and what ends it. */
   #attempt: { asked: Set<string>; outdated: AbortController } | undefined;
@@ -97,9 +99,7 @@ export class SnapshotCatchUp {
     const behind = height - this.hooks.height();
     this.#isNear = behind <= above;
     if (this.#running || this.#stopped.signal.aborted || above === 0 || behind <= 0) return this.running;
-    // With fewer there is no quorum anyway, and those that are away may have the block.
-    if (this.#isNear && !this.hooks.areManyAhead()) return false;
-    this.#stands();
+    this.#stands(!this.#isNear || this.hooks.areManyAhead());
     if (!this.#isStuck && (this.#isNear || this.hooks.keepsHistory())) return false;
     if (performance.now() >= this.#notBefore) this.#aloneUntil = performance.now() + ALONE_MS;
     else if (!this.#hasNewLink) return false;
@@ -122,16 +122,17 @@ export class SnapshotCatchUp {
     await this.#work;
   }
 
-  #stands(): void {
+  #stands(isSure: boolean): void {
     const [height, now] = [this.hooks.height(), performance.now()];
     const isAsBefore = height === this.#stood.height && now - this.#stood.until < UNHEARD_MS;
-    this.#stood = { height, since: isAsBefore ? this.#stood.since : now, until: now };
+    const { since, sureSince } = isAsBefore ? this.#stood : { since: now, sureSince: now };
+    this.#stood = { height, since, sureSince: isSure ? Math.min(sureSince, now) : Infinity, until: now };
   }
 
   /** Any snapshot above its own height is of use then, however near. */
   get #isStuck(): boolean {
-    const { height, since, until } = this.#stood;
-    return height === this.hooks.height() && until - since >= STUCK_MS;
+    const { height, since, sureSince, until } = this.#stood;
+    return height === this.hooks.height() && (until - sureSince >= STUCK_MS || until - since >= UNSURE_MS);
   }
 
   /** A whole snapshot, or why there is none. */

@@ -5,7 +5,7 @@ import { setSteps } from '../api/validatorRoutes.js';
 import type { ChainState } from '../chainState.js';
 import { DEFAULT_KEEP, homeFiles, type NodeConfig } from '../config.js';
 import type { Logger } from '../logger.js';
-import { warnOfKept } from './installSnapshot.js';
+import { warnOfFormer } from './installSnapshot.js';
 import { SnapshotMaker, type SnapshotSubject } from './makeSnapshot.js';
 import { hasHistory, SnapshotCatchUp, type CatchUpHooks } from './snapshotCatchUp.js';
 import { SnapshotFiles } from './snapshotFiles.js';
@@ -69,7 +69,7 @@ export class SnapshotService {
         refused: ({ name }, reason) => logger.warn('a snapshot of a validator was refused', { code: 'SnapshotRefused', peer: name, reason }),
         failed: (reason) => logger.warn('no snapshot; fetching the blocks instead', { code: 'NoSnapshot', reason }),
         installed: (height, keptIn) => {
-          if (keptIn) warnOfKept(logger, keptIn);
+          warnOfFormer(logger, chain.store, keptIn);
           logger.info('a snapshot was verified; going on from there', { height, from: chain.height });
           hooks.restart();
         },
