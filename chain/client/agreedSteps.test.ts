@@ -143,6 +143,6 @@ describe('a validator that has the keys of those of the genesis, who have left,'
 
 it('a client that was given the changes takes no head from the term of former validators', async () => {
   tell([], [], [], []);
-  const changes = [testStep(network.chain.validators, passing.set, { height: 20 })];
+  const changes = [testStep(network.chain.validators, passing.set, { height: 20, timestamp: Number.MAX_SAFE_INTEGER })];
   await expect(network.startedClient({ changes, timing: { startMs: 300 } })).rejects.toThrow(/the validators are at block \d, before block 21 that was final already/);
 });

@@ -14,9 +14,12 @@ const second = testValidators(4, 67, 5);
 const third = testValidators(4, 67, 6);
 const all = [0, 1, 2];
 
+/** Block 7 has the time of all test headers. */
+const at = (height: number) => ({ height, timestamp: testHeader(first.set).timestamp + height - 7 });
+
 /** From one set to the next after a height, certified by whom the test likes. */
 function step(height: number, from: TestValidators, to: TestValidators, by = from): SetStep {
-  const header = testHeader(from.set, { height, nextValidatorsHash: validatorsHash(to.set) });
+  const header = testHeader(from.set, { ...at(height), nextValidatorsHash: validatorsHash(to.set) });
   return { header, certificate: testCertificate(by, header, all), set: to.set };
 }
 const steps = [step(3, first, second), step(5, second, third)];
@@ -80,9 +83,14 @@ describe('the sets a client knows', () => {
     expect(() => known.of(testHeader(second.set, { height: 4 }))).toThrow(expect.objectContaining({ code: 'Unverified' }));
     known.learn(steps);
     known.learn(steps);
-    expect([3, 4, 6].map((height, i) => known.of(testHeader([first, second, third][i]!.set, { height })))).toEqual([first.set, second.set, third.set]);
+    expect([3, 4, 6].map((height, i) => known.of(testHeader([first, second, third][i]!.set, at(height))))).toEqual([first.set, second.set, third.set]);
     expect(() => known.of(testHeader(first.set, { height: 6 }))).toThrow(expect.objectContaining({ code: 'Unverified' }));
     expect(known.recent).toEqual([second.set, third.set]);
+  });
+
+  it.each([[3, 4, /dated after the last block of its validators, 3/], [6, 5, /dated before its validators began, after block 5/]])('take no block %i with the time of block %i from those who have its keys', (height, dated, message) => {
+    const header = testHeader((height === 3 ? first : third).set, { ...at(dated), height });
+    expect(() => new KnownSets(CHAIN, first.set, steps).of(header)).toThrow(message);
   });
 
   it('take in the steps away from a set and back that one validator left out, if these are certified and fit between those that are known', () => {
@@ -95,7 +103,7 @@ describe('the sets a client knows', () => {
     expect(known.steps).toEqual([last]);
     known.fillGaps([away, back, last]);
     expect(known.steps).toEqual([away, back, last]);
-    expect([3, 4, 6, 10].map((height, i) => known.of(testHeader([first, second][i % 2]!.set, { height })))).toEqual([first.set, second.set, first.set, second.set]);
+    expect([3, 4, 6, 10].map((height, i) => known.of(testHeader([first, second][i % 2]!.set, at(height))))).toEqual([first.set, second.set, first.set, second.set]);
     const trusting = new KnownSets(CHAIN, first.set, [last]);
     trusting.fillGaps([away, back, last]);
     expect(trusting.steps).toEqual([last]);

@@ -2,6 +2,7 @@
 import { changesNothing, takeStep } from '../../receipts/setSteps.js';
 import type { BlockHeader, SetStep, ValidatorSet } from '../../receipts/types.js';
 import { validatorsHash } from '../../receipts/validatorSet.js';
+import { outOfTerm } from '../../receipts/verify/trust.js';
 import { ChainError } from './chainError.js';
 
 /** Signed by a set that is not known here yet: the steps that lead to it are to be asked for. */
@@ -54,11 +55,14 @@ export class KnownSets {
     return this.#sets.slice(-2).map(({ set }) => set);
   }
 
-  /** That must have signed the header. Throws UnknownSetError 'Unverified' when it is none of the known ones, or not that of its height. */
-  of({ height, validatorsHash: hash }: BlockHeader): ValidatorSet {
+  /** That must have signed the header. Throws UnknownSetError 'Unverified' when it is none of the known ones, or not that of its height, and ChainError when it is not that of its time. */
+  of(header: BlockHeader): ValidatorSet {
+    const { height, validatorsHash: hash } = header;
     const known = this.#sets.findLast(({ since }) => since <= height)!;
-    if (known.hash === hash) return known.set;
-    throw new UnknownSetError('Unverified', `block ${height} is signed by the validator set ${hash}, the trusted set is ${known.hash}`);
+    if (known.hash !== hash) throw new UnknownSetError('Unverified', `block ${height} is signed by the validator set ${hash}, the trusted set is ${known.hash}`);
+    const fault = outOfTerm(this.steps, header);
+    if (fault !== undefined) throw new ChainError('Unverified', fault);
+    return known.set;
   }
 
   /** Takes the steps that lead on from what is known. Throws ChainError 'Unverified' when one of them is not certified. */

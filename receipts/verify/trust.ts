@@ -23,16 +23,21 @@ export const trustedSets = ({ chainId, validatorSet, changes = [] }: Trust, show
 export function verifyTrusted({ chainId, changes = [] }: Trust, sets: TrustedSets['sets'], header: BlockHeader, certificate: Certificate): TrustVerdict {
   const { set } = sets.findLast(({ since }) => since <= header.height)!;
   const verdict = verifyCertificate(chainId, set, header, certificate);
-  const ends = changes.map((step) => step.header);
-  const earlier = ends.filter(({ height }) => height < header.height);
   if (!verdict.ok) {
-    const last = verdict.code === 'WrongValidators' && earlier.findLast(({ validatorsHash }) => validatorsHash === header.validatorsHash);
-    return last ? former(`block ${header.height} names validators whose last block was ${last.height}`) : verdict;
+    const last = verdict.code === 'WrongValidators' && changes.findLast(({ header: { height, validatorsHash } }) => height < header.height && validatorsHash === header.validatorsHash);
+    return last ? former(`block ${header.height} names validators whose last block was ${last.header.height}`) : verdict;
   }
-  const [before, last] = [earlier.at(-1), ends[earlier.length]];
-  if (last && header.timestamp > last.timestamp) return former(`block ${header.height} is dated after the last block of its validators, ${last.height}`);
-  if (before && header.timestamp <= before.timestamp) return former(`block ${header.height} is dated before its validators began, after block ${before.height}`);
-  return { ...verdict, set };
+  const fault = outOfTerm(changes, header);
+  return fault === undefined ? { ...verdict, set } : former(fault);
+}
+
+/** Why the header's time is not of the term of the set that these changes, in order, give its height; undefined where it is. */
+export function outOfTerm(changes: readonly SetStep[], { height, timestamp }: BlockHeader): string | undefined {
+  const earlier = changes.findLastIndex(({ header }) => header.height < height);
+  const [before, last] = [changes[earlier]?.header, changes[earlier + 1]?.header];
+  if (last && timestamp > last.timestamp) return `block ${height} is dated after the last block of its validators, ${last.height}`;
+  if (before && timestamp <= before.timestamp) return `block ${height} is dated before its validators began, after block ${before.height}`;
+  return undefined;
 }
 
 const former = (message: string): TrustVerdict => ({ ok: false, code: 'FormerValidators', message });
