@@ -8,7 +8,7 @@ import { agreedSteps } from './agreedSteps.js';
 import { Validators } from './askValidators.js';
 import { BlockFollower } from './blockFollower.js';
 import { BlockReader } from './blockReader.js';
-import { ChainError } from './chainError.js';
+import { ChainError, isPruned } from './chainError.js';
 import { silentLogger, type ClientLogger } from './clientLogger.js';
 import { EndpointPool } from './endpointPool.js';
 import { latestHeader, startAtLatest } from './findHead.js';
@@ -198,7 +198,7 @@ class VerifyingChainClient implements ChainClient, Courier {
   }
 
   /** A listener's error is logged; it gets the next block all the same. */
-  onBlock(listener: Listener, fromHeight = 0): () => void {
+  onBlock(listener: Listener, fromHeight = 0, onPruned?: (error: Error) => void): () => void {
     const guarded: Listener = (block) => {
       try {
         if (block.header.height >= fromHeight) listener(block);
@@ -208,7 +208,7 @@ class VerifyingChainClient implements ChainClient, Courier {
     };
     const wanted = new AbortController();
     const past = fromHeight > 0 && (!this.#chain.started || fromHeight <= this.#chain.head.height);
-    if (past) void this.#replay(guarded, fromHeight, wanted.signal);
+    if (past) void this.#replay(guarded, fromHeight, wanted.signal, onPruned);
     else this.#listeners.add(guarded);
     return () => {
       wanted.abort();
@@ -217,7 +217,7 @@ class VerifyingChainClient implements ChainClient, Courier {
   }
 
   /** Past blocks first; the listener joins the others in the same turn in which it has caught up with them. */
-  async #replay(listener: Listener, fromHeight: number, wanted: AbortSignal): Promise<void> {
+  async #replay(listener: Listener, fromHeight: number, wanted: AbortSignal, onPruned?: (error: Error) => void): Promise<void> {
     const reader = new BlockReader(this.#validators, this.#chain, this.#timing);
     let height = fromHeight;
     while (!wanted.aborted && !this.#stopped.signal.aborted) {
@@ -231,6 +231,7 @@ class VerifyingChainClient implements ChainClient, Courier {
           if (!wanted.aborted) listener(block);
           height += 1;
         } catch (error) {
+          if (onPruned && isPruned(error)) return onPruned(error);
           this.#logger.warn('a past block could not be read', { code: (error as ChainError).code, height, fault: (error as Error).message });
           await sleep(10 * this.#timing.retryMs);
         }

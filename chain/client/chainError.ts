@@ -49,3 +49,6 @@ export class ChainError extends Error {
 
 /** The validators' own code where more than f refused; that of fewer may be made up. */
 export const reasonCodeOf = ({ code, details }: ChainError): string => (code === 'Refused' && details.refusal?.code) || code;
+
+/** The endpoints have dropped what was asked for, or began after it. */
+export const isPruned = (error: unknown): error is ChainError => error instanceof ChainError && error.code === 'Pruned';

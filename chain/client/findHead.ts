@@ -4,7 +4,7 @@ import { stateKeys } from '../types.js';
 import { vouchedSteps } from './agreedSteps.js';
 import { certifiedHeaders, SMALL, stateAnswer, stepsAnswer, STEPS_PATH, type CertifiedHeader } from './answers.js';
 import type { Validators } from './askValidators.js';
-import { ChainError } from './chainError.js';
+import { ChainError, isPruned } from './chainError.js';
 import { BehindError } from './faults.js';
 import { unverified, type HeaderChain } from './headerChain.js';
 import type { Timing } from './timing.js';
@@ -27,7 +27,7 @@ export async function startAtLatest(chain: HeaderChain, validators: Validators, 
     try {
       chain.extendBy(await headersAfter(chain, validators, timing));
     } catch (error) {
-      if (!(error instanceof ChainError) || error.code !== 'Pruned') throw error;
+      if (!isPruned(error)) throw error;
       // Validators that began with a snapshot have no headers of before it. Its certificate proves the latest as well.
       chain.startAt(latest);
     }

@@ -111,6 +111,19 @@ describe('receipts', () => {
     expect([await told([9, 7]), await told([9, undefined]), await told([9, 7], 1)]).toEqual([[7], [], []]);
   });
 
+  it('are waited for from an archive that is the slowest, by who asks what was dropped', async () => {
+    const pruned = { found: [], prunedBefore: 7 };
+    const enough: boolean[] = [];
+    const askAll = (_: unknown, areEnough: (answers: object[]) => boolean) => {
+      enough.push(areEnough([pruned, pruned]), areEnough([pruned, { found: [], prunedBefore: 0 }]));
+      return Promise.resolve({ answers: [pruned, pruned], faults: [] });
+    };
+    const reader = new ReceiptReader({ enough: 2, askAll } as unknown as Validators, {} as KnownSets, network.chain.genesis, DEFAULT_TIMING);
+    await reader.receiptsFor(object, 1, () => undefined);
+    await reader.receiptsFor(object, 1);
+    expect(enough).toEqual([false, true, true, true]);
+  });
+
   it.each([{ kind: 'Workload' }, { namespace: 'bank' }, { name: 'till' }])('of an object are not those of one with %j', async (other) => {
     const client = await network.startedClient();
     await submitted(client);
@@ -122,7 +135,7 @@ describe('receipts', () => {
 
   it('that validators sign who have left the set are not believed, with or without steps', async () => {
     const [first, second] = [testValidators(4, 67, 1), testValidators(4, 67, 5)];
-    const change = testHeader(first.set, { height: 3, nextValidatorsHash: validatorsHash(second.set) });
+    const change = testHeader(first.set, { height: 3, timestamp: 1, nextValidatorsHash: validatorsHash(second.set) });
     const steps = [{ header: change, certificate: testCertificate(first, change, [0, 1, 2]), set: second.set }];
     const sets = new KnownSets('enc-test', first.set);
     sets.learn(steps);

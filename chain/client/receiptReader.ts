@@ -20,6 +20,10 @@ interface Found {
   bundle: ReceiptBundle;
   verified: VerifiedReceipt;
 }
+interface Search {
+  found: Found[];
+  prunedBefore: number;
+}
 
 const GRACE_MS = 100;
 /** A validator gathers 16 long answers at a time, for all who ask, and refuses more. */
@@ -55,13 +59,15 @@ export class ReceiptReader {
       path: `/v1/receipts?${query.toString()}`,
       isLarge: true as const,
       timeoutMs: this.timing.callMs,
-      read: (body: unknown) => {
+      read: (body: unknown): Search => {
         const { receipts, prunedBefore = 0 } = receiptsAnswer(body, 'answer');
         return { found: receipts.slice(0, limit).map((receipt) => this.#about(subject, receipt)), prunedBefore };
       },
     };
     const enough = this.validators.enough;
-    const { answers, faults } = await this.#searches.through(() => this.validators.askAll(question, ({ length }) => length >= enough, GRACE_MS));
+    // Who cares for what was dropped waits for an archive, which may be the slowest.
+    const areEnough = (some: Search[]) => some.length >= enough && (!onPruned || some.some(({ prunedBefore }) => prunedBefore === 0));
+    const { answers, faults } = await this.#searches.through(() => this.validators.askAll(question, areEnough, GRACE_MS));
     if (answers.length < enough) {
       const { message, details } = this.validators.failure(question, faults);
       throw new ChainError('Unreachable', `${answers.length} validators answered, ${enough} are needed: ${message}`, details);

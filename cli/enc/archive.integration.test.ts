@@ -12,6 +12,7 @@ import { report, submit } from '../../chain/node/testing/testClient.js';
 let set: ProcessSet;
 let relay: ChildProcess;
 let ports: number[];
+const follower = new AbortController();
 let [old, recent] = ['', ''];
 
 const archive = () => `http://127.0.0.1:${ports[0]}`;
@@ -45,11 +46,12 @@ beforeAll(async () => {
   set.start(0);
   await startRelay();
   // With a follower, the relay has no blocks held back.
-  await fetch(`${archive()}/v1/events`).then(({ body }) => void body!.pipeTo(new WritableStream()).catch(() => undefined));
+  await fetch(`${archive()}/v1/events`, { signal: follower.signal }).then(({ body }) => void body!.pipeTo(new WritableStream()).catch(() => undefined));
   await until('the first block', async () => (await set.status(0)).height > 0);
   old = await newReceipt();
   await until('it to be dropped', async () => (await fetch(`${set.endpoint(0)}/v1/receipts/${old}`)).status === 410);
   recent = await newReceipt();
+  follower.abort();
 }, 120_000);
 
 afterAll(async () => {
@@ -65,6 +67,14 @@ it("gives a validator's copy of a receipt where there is one, and else its own",
 it('lists all receipts of an object, where the validator warns', () => {
   const [own, theirs] = [listed(archive()), listed(set.endpoint(0))];
   expect([own, theirs.ids.includes(old), theirs.isWarned]).toEqual([{ ids: [recent, old], isWarned: false }, false, true]);
+});
+
+it.each([[[]], [['--to', '100']]])('proves a history beside the validator, although it rests behind that: %j', (flags) => {
+  expect(enc(`${set.endpoint(0)},${archive()}`, 'history', '--in', 'shop', ...flags)).toMatchObject({ status: 0, stdout: expect.stringContaining(old) });
+});
+
+it('is what the validator refers to, which does not say that there is no receipt', () => {
+  expect(enc(set.endpoint(0), 'verify', old)).toMatchObject({ status: 2, stderr: expect.stringContaining('archive') });
 });
 
 it('outlives the validators: what is saved from it verifies offline', async () => {

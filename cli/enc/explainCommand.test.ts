@@ -1,4 +1,4 @@
-import { beforeEach, describe, expect, it, vi } from 'vitest';
+import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { ChainError } from '../../chain/client/chainError.js';
 import { stateKeys } from '../../chain/types.js';
 import { podFactsFrom } from '../../policy/pod/podFacts.js';
@@ -155,6 +155,13 @@ describe('kubectl enc explain', () => {
   it('asks only whether the namespace is enforced, of pods without a receipt', async () => {
     more = web(1, [{ metadata: { name: 'free' } }], []);
     expect(await explain('deploy/web')).toEqual({ exitCode: 1, text: 'the chain has no receipt about the pods of Deployment shop/web; is its namespace enforced?' });
+  });
+
+  it('cannot tell that there is no receipt where old ones were dropped', async () => {
+    const own = { ...chain };
+    onTestFinished(() => void Object.assign(chain, own, { prunedBefore: undefined }));
+    Object.assign(chain, { client: { receiptsFor: (_object: unknown, _limit: number, onPruned: (height: number) => void) => (onPruned(181), Promise.resolve([])) } });
+    expect(await explain('pod/none')).toEqual({ exitCode: 2, text: expect.stringMatching(/^from block 181 on the chain has no receipt .* name an archive/) as string });
   });
 
   it.each<[string, string, number, RegExp]>([

@@ -31,10 +31,12 @@ export function addExplainCommand(program: Command, print: Print): void {
     const object = controller ? { ...controller, namespace: flags.namespace ?? clusterOf(flags).namespace } : await objectNamed(name, flags, CONTROLLER_WORDS);
     const explanations = await withChain(flags, async (chain) => {
       const own = controller ? [] : [await explainObject(chain, object, flags)];
-      return controller || object.kind === 'Workload' ? [...own, ...(await explainPods(chain, object, flags))] : own;
+      const all = controller || object.kind === 'Workload' ? [...own, ...(await explainPods(chain, object, flags))] : own;
+      if (all.some(({ receipts, cluster }) => receipts.length > 0 || cluster)) return all;
+      const about = `no receipt about ${controller ? `the pods of ${showObject(object)};` : `${showObject(object)}; is its name and namespace right, and`} is its namespace enforced?`;
+      if (chain.prunedBefore === undefined) throw new CliError(`the chain has ${about}`, 1);
+      throw new CliError(`from block ${chain.prunedBefore} on the chain has ${about} For older ones, name an archive in --endpoints`);
     });
-    if (explanations.every(({ receipts, cluster }) => receipts.length === 0 && !cluster))
-      throw new CliError(`the chain has no receipt about ${controller ? `the pods of ${showObject(object)};` : `${showObject(object)}; is its name and namespace right, and`} is its namespace enforced?`, 1);
     print(flags.output === 'json' ? JSON.stringify(explanations, null, 2) : explanations.map(explanationText).join('\n\n'));
   });
 }

@@ -1,5 +1,6 @@
 // What was testified, disclosed or appealed in a case: its record has no such texts, which are in transactions and receipts.
 import { parseJson } from '../../crypto/parseJson.js';
+import { isPruned } from '../../chain/client/chainError.js';
 import { hashOfJson } from '../../chain/client/hashOfJson.js';
 import { predicateOf } from '../../chain/client/predicateOf.js';
 import type { ChainClient } from '../../chain/client/types.js';
@@ -37,7 +38,7 @@ export async function filedTexts(client: Pick<ChainClient, 'onBlock'>, { evidenc
     for (const height of [...heights].toReversed())
       for await (const { transactions } of readBlocks(client, height, height)) texts.push(...transactions.flatMap(evidenceIn).flatMap(textOf));
   } catch (error) {
-    if (!(error instanceof CliError)) throw error;
+    if (!(error instanceof CliError || isPruned(error))) throw error;
     remark(`warning: not all of the evidence can be shown: ${error.message}`);
   }
   return new Map(texts);

@@ -6,18 +6,21 @@ import { CliError } from '../bpci/cliError.js';
 /** Longer than a faulty validator can hold up one read (chain/inflow.ts). */
 const PATIENCE_MS = 30_000;
 
-/** Blocks `from` to `to`, each verified. Throws CliError when the next one does not arrive in time. */
+/** Blocks `from` to `to`, each verified. Throws CliError when the next one does not arrive in time, ChainError 'Pruned' when it was dropped. */
 export async function* readBlocks(client: Pick<ChainClient, 'onBlock'>, from: number, to: number): AsyncIterable<FinalisedBlock> {
-  const arrived: FinalisedBlock[] = [];
+  const arrived: (FinalisedBlock | Error)[] = [];
   let wake: () => void = () => undefined;
-  const stop = client.onBlock((block) => {
-    if (block.header.height <= to) arrived.push(block);
+  const take = (one: FinalisedBlock | Error): void => {
+    if (one instanceof Error || one.header.height <= to) arrived.push(one);
     wake();
-  }, from);
+  };
+  const stop = client.onBlock(take, from, take);
   try {
     for (let height = from; height <= to; height++) {
       if (arrived.length === 0) await arrival(height, (resolve) => (wake = resolve));
-      yield arrived.shift()!;
+      const next = arrived.shift()!;
+      if (next instanceof Error) throw next;
+      yield next;
     }
   } finally {
     stop();

@@ -1,6 +1,7 @@
 import { readFileSync, readdirSync } from 'node:fs';
 import path from 'node:path';
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { ChainError } from '../../chain/client/chainError.js';
 import type { FinalisedBlock } from '../../chain/types.js';
 import { fromBase64, fromUtf8 } from '../../crypto/encoding.js';
 import { testBundles, testFacts } from '../../receipts/testing/testReceipts.js';
@@ -22,8 +23,9 @@ const block = (height: number) => ({ header: { height }, statements: height < 40
 const receiptsFor = vi.fn(() => Promise.resolve(bundles));
 const client = {
   head: () => ({ height: HEAD }),
-  onBlock: (listener: (block: FinalisedBlock) => void, from: number) => {
-    const timer = setImmediate(() => Array.from({ length: HEAD - from + 1 }, (_, i) => listener(block(from + i))));
+  keptFrom: 1,
+  onBlock: (listener: (block: FinalisedBlock) => void, from: number, onPruned: (error: Error) => void) => {
+    const timer = setImmediate(() => from < client.keptFrom ? onPruned(new ChainError('Pruned', 'dropped')) : Array.from({ length: HEAD - from + 1 }, (_, i) => listener(block(from + i))));
     return () => clearImmediate(timer);
   },
   receiptsFor,
@@ -40,6 +42,12 @@ describe('kubectl enc receipts', () => {
 
   it('goes back as far as the limit asks, and ends where there is nothing', async () => {
     expect((await receipts('--limit', '1000')).text.split('\n')).toHaveLength(1 + 21);
+  });
+
+  it('goes back as far as blocks are kept', async () => {
+    client.keptFrom = 50;
+    onTestFinished(() => void (client.keptFrom = 1));
+    expect((await receipts('--limit', '1000')).text.split('\n')).toHaveLength(1 + 11);
   });
 
   it('lists only those of the namespace that is named, and of all where none is', async () => {

@@ -2,7 +2,8 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { Command } from 'commander';
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { ChainError } from '../../chain/client/chainError.js';
 import { testHistory } from '../../receipts/testing/testHistory.js';
 import { testBundles, testFacts } from '../../receipts/testing/testReceipts.js';
 import { testValidators } from '../../receipts/testing/testValidators.js';
@@ -65,6 +66,16 @@ describe('kubectl enc report', () => {
     client.history.mockClear();
     await report(...period);
     expect(client.history.mock.calls).toEqual([[{ scope: 'namespace/shop', ...blocks }]]);
+  });
+
+  it.each([
+    ['2026-03-03', 0, /from all 1 receipts/],
+    ['2026-03-01', 2, /no blocks before 4, and there are receipts of the period before that/],
+  ])('from %s, by validators that have no headers before block 4, ends with %i', async (from, exitCode, text) => {
+    const { headerAt } = client;
+    onTestFinished(() => void (client.headerAt = headerAt));
+    client.headerAt = (height) => (height < 4 ? Promise.reject(new ChainError('Pruned', 'dropped')) : headerAt(height));
+    expect(await report('--from', from)).toMatchObject({ exitCode, text: expect.stringMatching(text) as string });
   });
 
   it('is worked out again by whoever has its history and the genesis, whatever was written into it since', async () => {

@@ -2,9 +2,10 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import type { Command } from 'commander';
+import { isPruned } from '../../chain/client/chainError.js';
 import { headerHash } from '../../receipts/headerHash.js';
 import { namespaceScope } from '../../receipts/history.js';
-import { complianceFindings, type AgreementTerms, type Finding } from '../../receipts/report/findings.js';
+import { complianceFindings, type Finding } from '../../receipts/report/findings.js';
 import { htmlReport } from '../../receipts/report/html.js';
 import { oscalReport } from '../../receipts/report/oscal.js';
 import { HISTORY_FILE, NOT_SHOWN, receiptFile, type ReportHeader } from '../../receipts/report/reportHeader.js';
@@ -14,6 +15,7 @@ import { utcTime } from '../bpci/flags.js';
 import { oneLine } from '../../api/oneLine.js';
 import { timeOf } from '../bpci/table.js';
 import { inputName } from '../readInput.js';
+import { agreementOfPeriod } from './agreementOfPeriod.js';
 import { periodOf, readHistory } from './historyCommand.js';
 import { chainOptions, type CommonFlags, type Print } from './options.js';
 import { mustVerify } from './readReceipts.js';
@@ -84,22 +86,17 @@ function provedPeriod(flags: Pick<Flags, 'from' | 'to'>, saved: SavedHistory, fi
   return { from, to };
 }
 
-function termsOf({ client }: OpenChain, name: string | undefined): AgreementTerms | undefined {
-  if (name === undefined) return undefined;
-  const agreement = client.policySet().agreements.find((one) => one.name === name);
-  if (!agreement) throw new CliError(`--agreement ${name}: the ledger's policy set has no such agreement; kubectl enc status lists them`, 1);
-  const { hash, state, spec } = agreement;
-  return { name, hash, state, requiredPolicies: [...spec.terms.requiredPolicies], regulations: [...spec.terms.regulations] };
-}
-
 async function writeReport(chain: OpenChain, { in: namespace, agreement, from = 0, to = Infinity, out = 'compliance-report' }: Asked): Promise<string> {
   const { client } = chain;
   const head = client.head();
   const end = Math.min(to, head.timestamp + 1);
   if (from >= end) throw new CliError(`--from ${new Date(from).toISOString()} is not before ${new Date(end).toISOString()}, where the period or the chain ends`);
-  const terms = termsOf(chain, agreement);
+  const blocks = await blocksOf(chain, { from, end });
+  const terms = agreement === undefined ? undefined : await agreementOfPeriod(client, agreement, blocks);
   const scope = namespaceScope(namespace);
-  const { statements, saved: history } = await client.history({ scope, ...(await blocksOf(chain, { from, end })) });
+  const { statements, saved: history } = await client.history({ scope, ...blocks });
+  const { after } = periodOf(history);
+  if (after !== null && after >= from) throw new CliError(`--from ${timeOf(from)}: the validators have no blocks before ${blocks.from}, and there are receipts of the period before that; name an archive in --endpoints`);
   if (!isEnforced(history)) throw new CliError(`--in ${namespace}: the chain has no receipt of this namespace, so there is nothing to report on; is its name right, and is it enforced?`);
   const receipts = statements.map(({ predicate }) => predicate).filter(({ timestamp }) => timestamp >= from && timestamp < end);
   const findings = complianceFindings(receipts, terms);
@@ -128,12 +125,18 @@ async function writeReport(chain: OpenChain, { in: namespace, agreement, from = 
 /** No others than the period's: who gets their proof sees no more receipts than the report is about, and a long history does not reach back to all that came before. */
 async function blocksOf({ client }: OpenChain, { from, end }: { from: number; end: number }): Promise<{ from: number; to: number }> {
   const { height, timestamp } = client.head();
+  /** Who began with a snapshot has no earlier headers. */
+  const timeAt = (at: number): Promise<number> =>
+    client.headerAt(at).then(
+      (header) => header.timestamp,
+      (error: unknown) => (isPruned(error) ? -Infinity : Promise.reject(error as Error)),
+    );
   /** The first block that is not before this time. */
   const since = async (time: number): Promise<number> => {
     let [first, last] = [1, height];
     while (first < last) {
       const middle = Math.floor((first + last) / 2);
-      if ((await client.headerAt(middle)).timestamp < time) first = middle + 1;
+      if ((await timeAt(middle)) < time) first = middle + 1;
       else last = middle;
     }
     return first;

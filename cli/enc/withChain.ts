@@ -15,6 +15,8 @@ export const FOR_ONE_COMMAND = {
 
 export interface OpenChain extends ChainSettings {
   client: ChainClient;
+  /** A search for receipts has found that no endpoint has the blocks before this one. */
+  prunedBefore?: number;
 }
 
 export async function withChain<T>(flags: ChainFlags, use: (chain: OpenChain) => Promise<T>): Promise<T> {
