@@ -274,10 +274,17 @@ describe('a snapshot', () => {
     expect(told, 'nor as soon as two are').toEqual([]);
   });
 
-  it('is taken after five minutes where one peer alone is a little ahead: the set may have shrunk', async () => {
+  it.each([
+    [300, 'one peer alone is a little ahead: the set may have shrunk', () => 1],
+    [60, 'two are, though one is not believed now and then', (second: number) => 2 - (second % 2)],
+  ])('is taken after %i s where %s', async (seconds, _, ahead) => {
     const { chain, manifest, parts } = await source();
-    const { catchUp, told } = catchingUp([peer('a', manifest, (index) => parts[index])], () => 1, false, undefined, 50);
-    for (let second = 0; second <= 300; second++, vi.advanceTimersByTime(1_000)) catchUp.learned(HEIGHT);
+    const [sources, peers] = [[] as SnapshotSource[], ['a', 'b'].map((name) => peer(name, manifest, (index) => parts[index]))];
+    const { catchUp, told } = catchingUp(sources, () => 1, false, undefined, 50);
+    for (let second = 0; second <= seconds; second++, vi.advanceTimersByTime(1_000)) {
+      sources.splice(0, 2, ...peers.slice(0, ahead(second)));
+      catchUp.learned(HEIGHT);
+    }
     await vi.waitFor(() => expect(told).toEqual(['installed, and its own kept']), 10_000);
     await chain.store.close();
   });

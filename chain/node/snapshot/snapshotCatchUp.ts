@@ -22,6 +22,13 @@ const UNHEARD_MS = 20_000;
 /** A snapshot takes the place of the store, whose receipts are served no more. So few blocks as it would be taken for are no loss. */
 export const hasHistory = ({ height, bodiesFrom }: { height: number; bodiesFrom: number }, above: number): boolean => height - bodiesFrom >= above;
 
+/** From when to when it was told that it is behind at this height. */
+interface Stood {
+  height: number;
+  since: number;
+  until: number;
+}
+
 export interface CatchUpHooks {
   height(): number;
   /** It executes every block then, for as long as it gets any. */
@@ -53,8 +60,9 @@ export class SnapshotCatchUp {
   #notBefore = 0;
   /** Since peers were asked last. The first link tells the height, so at a start only one may have been there to ask. */
   #hasNewLink = false;
-  /** From when to when it was told that it is behind at this height, and since when by many or by far. */
-  #stood = { height: -1, since: 0, sureSince: 0, until: 0 };
+  #stood: Stood = { height: -1, since: 0, until: 0 };
+  /** By many, or by far. */
+  #surelyStood = this.#stood;
   readonly #stopped = new AbortController();
   /** Names of those that the running attempt asks, and what ends it. */
   #attempt: { asked: Set<string>; outdated: AbortController } | undefined;
@@ -99,7 +107,8 @@ export class SnapshotCatchUp {
     const behind = height - this.hooks.height();
     this.#isNear = behind <= above;
     if (this.#running || this.#stopped.signal.aborted || above === 0 || behind <= 0) return this.running;
-    this.#stands(!this.#isNear || this.hooks.areManyAhead());
+    this.#stood = this.#extended(this.#stood);
+    if (!this.#isNear || this.hooks.areManyAhead()) this.#surelyStood = this.#extended(this.#surelyStood);
     if (!this.#isStuck && (this.#isNear || this.hooks.keepsHistory())) return false;
     if (performance.now() >= this.#notBefore) this.#aloneUntil = performance.now() + ALONE_MS;
     else if (!this.#hasNewLink) return false;
@@ -122,17 +131,16 @@ export class SnapshotCatchUp {
     await this.#work;
   }
 
-  #stands(isSure: boolean): void {
+  #extended(stood: Stood): Stood {
     const [height, now] = [this.hooks.height(), performance.now()];
-    const isAsBefore = height === this.#stood.height && now - this.#stood.until < UNHEARD_MS;
-    const { since, sureSince } = isAsBefore ? this.#stood : { since: now, sureSince: now };
-    this.#stood = { height, since, sureSince: isSure ? Math.min(sureSince, now) : Infinity, until: now };
+    const isAsBefore = height === stood.height && now - stood.until < UNHEARD_MS;
+    return { height, since: isAsBefore ? stood.since : now, until: now };
   }
 
   /** Any snapshot above its own height is of use then, however near. */
   get #isStuck(): boolean {
-    const { height, since, sureSince, until } = this.#stood;
-    return height === this.hooks.height() && (until - sureSince >= STUCK_MS || until - since >= UNSURE_MS);
+    const lasted = ({ height, since, until }: Stood): number => (height === this.hooks.height() ? until - since : 0);
+    return lasted(this.#surelyStood) >= STUCK_MS || lasted(this.#stood) >= UNSURE_MS;
   }
 
   /** A whole snapshot, or why there is none. */
