@@ -17,6 +17,8 @@ import {
 
 /** What an entry of a tlog-tiles bundle can hold (C2SP tlog-tiles: a 16-bit length). */
 export const MAX_STATEMENT_BYTES = 65_535;
+/** In the receipt of a verdict, which does not say whether there were more. */
+export const MAX_LISTED_EXCEPTIONS = 16;
 
 const name = text(1, 253);
 const uuid = pattern(/^[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}$/, 'a UUID in lower case');

@@ -1,4 +1,5 @@
 // What a tenant's receipts of a period show: each finding with the receipts that it rests on. Pure: the same receipts give the same findings.
+import { MAX_LISTED_EXCEPTIONS } from '../receiptShapes.js';
 import type { ReceiptPredicate } from '../types.js';
 
 /** What an agreement asks for, as far as receipts can show it. */
@@ -38,7 +39,7 @@ interface VerdictDetails {
   violations?: Violated[];
   /** How many more there are. */
   violationsLeftOut?: number;
-  exceptions?: { name: string; policy: string; approvers?: unknown[] }[];
+  exceptions?: { name: string; kind?: string; policy: string; approvers?: unknown[] }[];
   exceptionsLeftOut?: number;
   /** Why the receipt has no details at all. */
   leftOut?: string;
@@ -46,24 +47,27 @@ interface VerdictDetails {
   agreements?: string[];
 }
 
-const POLICY_KINDS = new Set(['BisoPolicy', 'TrafficRule', 'Agreement']);
+const POLICY_KINDS = new Set(['BisoPolicy', 'TrafficRule', 'Agreement', 'EncCluster']);
 /** Verdicts call it TrafficRule default; no object can have this name. */
 const WITHOUT_RULE = 'withoutTrafficRule';
-const nameOf = (kind: string, name: string) => (kind === 'TrafficRule' && name === 'default' ? WITHOUT_RULE : name);
-const ENFORCED = /^(BisoPolicy|TrafficRule|Agreement|Guard)\/([^/:]+)(?:\/[^:]*)?: /;
+/** An EncCluster's name can be a policy's too. */
+const OF_CLUSTER = 'ofEncCluster';
+const nameOf = (kind: string, name: string) => (kind === 'EncCluster' ? OF_CLUSTER : kind === 'TrafficRule' && name === 'default' ? WITHOUT_RULE : name);
+const ENFORCED = /^(BisoPolicy|TrafficRule|Agreement|EncCluster|Guard)\/([^/:]+)(?:\/[^:]*)?: /;
 
 const detailsOf = ({ details }: ReceiptPredicate): VerdictDetails => (details ?? {}) as VerdictDetails;
 const isVerdict = ({ operationType }: ReceiptPredicate) => operationType === 'admission.verdict';
 const isPlacement = ({ operationType, code }: ReceiptPredicate) => operationType === 'placement.request' && code === 'Placed';
+const isFlow = ({ operationType }: ReceiptPredicate) => operationType === 'flow.decision';
 /** A placement tells what its pod was let past on that node, since protocol version 2. */
-const isDecision = (predicate: ReceiptPredicate) => isVerdict(predicate) || isPlacement(predicate);
+const isDecision = (predicate: ReceiptPredicate) => isVerdict(predicate) || isPlacement(predicate) || isFlow(predicate);
 const ADMITTED = ['Admitted', 'AlreadyAdmitted'];
 const asksForPod = (predicate: ReceiptPredicate) => isVerdict(predicate) && predicate.object?.kind === 'Pod' && (detailsOf(predicate).operation === 'CREATE' || ADMITTED.includes(predicate.code));
 /** Let through, and not all that it is against is in its receipt: that can be any policy. */
 function isUntold(predicate: ReceiptPredicate): boolean {
   const { violations, violationsLeftOut, leftOut } = detailsOf(predicate);
   if (isPlacement(predicate)) return (violationsLeftOut ?? leftOut) !== undefined;
-  return isVerdict(predicate) && predicate.outcome === 'allowed' && (violations === undefined || violationsLeftOut !== undefined);
+  return isDecision(predicate) && predicate.outcome === 'allowed' && (violations === undefined || violationsLeftOut !== undefined);
 }
 const count = (some: readonly unknown[], one: string, many = `${one}s`) => `${some.length} ${some.length === 1 ? one : many}`;
 /** A move leaves two receipts. */
@@ -124,7 +128,7 @@ interface Against {
   regulations: string[];
 }
 
-/** Verdicts and placements that name a violation of each policy, rule or agreement, each once. */
+/** Verdicts, placements and flows that name a violation of each policy, rule or agreement, each once. */
 function verdictsAgainst(predicates: readonly ReceiptPredicate[]): Map<string, Against> {
   const found = new Map<string, Against>();
   for (const predicate of predicates.filter(isDecision)) {
@@ -154,7 +158,10 @@ function keptReason({ refused, allowed }: Against, remedied: readonly ReceiptPre
 
 const excepted = (predicates: readonly ReceiptPredicate[]) => predicates.filter((predicate) => isDecision(predicate) && (detailsOf(predicate).exceptions ?? []).length > 0);
 
-const DEFAULT_KEPT = 'Where no TrafficRule matched, Confidential and Restricted data stayed in its region, and all data with those who are cleared for it';
+const TITLES = new Map([
+  [WITHOUT_RULE, 'Where no TrafficRule matched, Confidential and Restricted data stayed in its region, and all data with those who are cleared for it'],
+  [OF_CLUSTER, 'Pods had the attested nodes and the agreements that their EncCluster demands'],
+]);
 
 /** By policy, rule or agreement: those that a verdict named, those that acted on what ran, those that the agreement requires. */
 function policies(predicates: readonly ReceiptPredicate[], agreement: Asked | undefined): Finding[] {
@@ -163,8 +170,9 @@ function policies(predicates: readonly ReceiptPredicate[], agreement: Asked | un
   const acted = enforced(predicates).filter(({ policy }) => policy !== 'NotCertified');
   const names = unique([...verdicts.keys(), ...acted.map(({ policy }) => policy), ...(agreement?.requiredPolicies ?? [])]);
   const past = excepted(predicates).map(detailsOf);
-  const opened = new Set(past.flatMap((details) => details.exceptions!.map(({ policy }) => nameOf('TrafficRule', policy))));
-  const mayBeAny = past.some(({ exceptionsLeftOut }) => exceptionsLeftOut !== undefined);
+  // A placement does not tell the kind.
+  const opened = new Set(past.flatMap((details) => details.exceptions!.flatMap(({ kind, policy }) => (kind ? [nameOf(kind, policy)] : [policy, nameOf('TrafficRule', policy)]))));
+  const mayBeAny = past.some((details) => details.exceptionsLeftOut !== undefined || details.exceptions!.length >= MAX_LISTED_EXCEPTIONS);
   return names.map((name): Finding => {
     const remedied = acted.filter(({ policy }) => policy === name).map(({ predicate }) => predicate);
     const against = verdicts.get(name) ?? { refused: [], allowed: [], regulations: [] };
@@ -173,7 +181,7 @@ function policies(predicates: readonly ReceiptPredicate[], agreement: Asked | un
     const required = agreement?.requiredPolicies.includes(name) ? `, which agreement ${agreement.name} requires,` : '';
     return {
       id: `policy-${name}`,
-      title: (name === WITHOUT_RULE ? DEFAULT_KEPT : `Policy ${name}${required} was kept`) + (mayBeAny || opened.has(name) ? ', but for exceptions' : ''),
+      title: (TITLES.get(name) ?? `Policy ${name}${required} was kept`) + (mayBeAny || opened.has(name) ? ', but for exceptions' : ''),
       state: remedied.length + against.allowed.length + untold.length === 0 ? 'satisfied' : 'not-satisfied',
       reason: keptReason(against, remedied, untold),
       regulations: unique(against.regulations),
@@ -202,7 +210,7 @@ function underAgreement(predicates: readonly ReceiptPredicate[], agreement: Aske
 function exceptions(predicates: readonly ReceiptPredicate[]): Finding[] {
   const past = excepted(predicates);
   if (past.length === 0) return [];
-  const counts = Object.entries({ verdict: past.filter(isVerdict), placement: past.filter(isPlacement) }).flatMap(([what, some]) => (some.length > 0 ? count(some, what) : []));
+  const counts = Object.entries({ verdict: past.filter(isVerdict), placement: past.filter(isPlacement), flow: past.filter(isFlow) }).flatMap(([what, some]) => (some.length > 0 ? count(some, what) : []));
   const named = unique(past.flatMap((predicate) => detailsOf(predicate).exceptions!.map(({ name, policy }) => `${name} (past ${policy})`)));
   return [
     {

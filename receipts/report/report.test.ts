@@ -32,6 +32,18 @@ const header: ReportHeader = { chainId: 'enc-test', namespace: 'shop', from: 1_7
 const stateOf = (findings: ReturnType<typeof complianceFindings>) => Object.fromEntries(findings.map(({ id, state }) => [id, state]));
 
 describe('complianceFindings', () => {
+  const flow = (details: object) => verdict(13, 'allowed', { operation: 'FLOW', ...details }, { operationType: 'flow.decision', object: { kind: 'Flow', namespace: 'shop', name: 'f' } });
+  const past = (policy: string, more = 0) => ({ exceptions: Array.from({ length: 1 + more }, () => ({ name: 'fire', kind: 'BisoPolicy', policy })) });
+  it.each<[string, Parameters<typeof complianceFindings>[0], string, RegExp]>([
+    ['a flow against a policy that only warns', [flow({ violations: [violation] })], 'not-satisfied', /^Policy eu-only was kept$/],
+    ['a flow by an exception', [refused, flow(past('eu-only'))], 'satisfied', /^Policy eu-only was kept, but for exceptions$/],
+    ['as many exceptions as a receipt lists', [refused, verdict(14, 'allowed', past('other', 15))], 'satisfied', /^Policy eu-only was kept, but for exceptions$/],
+    ['one to a BisoPolicy named default', [verdict(1, 'refused', { violations: [{ ...violation, name: 'default' }] }), verdict(14, 'allowed', past('default'))], 'satisfied', /^Policy default was kept, but for exceptions$/],
+    ['a pod on a node that is not attested', [{ ...moved, reason: 'EncCluster/eu/attestation: Restricted data runs on eu-1' }], 'not-satisfied', /attested nodes .* their EncCluster demands$/],
+  ])('tell of %s', (_, receipts, state, title) => {
+    expect(complianceFindings(receipts).filter(({ id }) => id.startsWith('policy-'))).toMatchObject([{ state, title: expect.stringMatching(title) as string }]);
+  });
+
   it.each<[string, Parameters<typeof complianceFindings>, Record<string, string>]>([
     ['refusals keep a policy', [all], { 'certified-admission': 'satisfied', 'certified-placement': 'satisfied', 'policy-eu-only': 'satisfied' }],
     ['what an agreement requires is reported on, seen or not', [[], terms], { 'certified-admission': 'satisfied', 'certified-placement': 'satisfied', 'policy-encrypted': 'satisfied', 'policy-eu-only': 'satisfied' }],

@@ -1,10 +1,10 @@
 // What the receipt of a verdict says of it: enough to quote and to account for, within what a log entry can hold.
 import type { AdmissionFacts, AppliedException, Verdict, Violation } from '../../../policy/types.js';
+import { MAX_LISTED_EXCEPTIONS } from '../../../receipts/receiptShapes.js';
 import { cutText } from '../../../receipts/write/buildStatement.js';
 
 const MAX_VIOLATIONS = 16;
 const MAX_OBLIGATIONS = 16;
-const MAX_EXCEPTIONS = 16;
 const MAX_TEXT = 512;
 const short = (text: string) => cutText(text, MAX_TEXT);
 
@@ -23,7 +23,7 @@ export function verdictDetails(facts: AdmissionFacts, verdict: Verdict): Record<
       rule,
       parameters: Object.fromEntries(Object.entries(parameters).map(([name, value]) => [name, short(value)])),
     })),
-    ...(verdict.exceptions ? { exceptions: verdict.exceptions.slice(0, MAX_EXCEPTIONS).map(exceptionDetails), without: withoutDetails(verdict.without!) } : {}),
+    ...(verdict.exceptions ? { exceptions: verdict.exceptions.slice(0, MAX_LISTED_EXCEPTIONS).map(exceptionDetails), without: withoutDetails(verdict.without!) } : {}),
     ...(violations.length > MAX_VIOLATIONS ? { violationsLeftOut: violations.length - MAX_VIOLATIONS } : {}),
     ...(obligations.length > MAX_OBLIGATIONS ? { obligationsLeftOut: obligations.length - MAX_OBLIGATIONS } : {}),
   };
