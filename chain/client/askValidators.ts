@@ -21,6 +21,8 @@ export interface Question<T> {
   /** The answer may have megabytes: while they arrive nobody else is asked, and the time is longer (inflow.ts). */
   isLarge?: true;
   most?: AnswerSize;
+  /** Only who would know says that there is none: then it does not matter that others cannot tell. */
+  isDenialSure?: true;
 }
 
 const MAX_PAUSE_MS = 500;
@@ -240,7 +242,7 @@ export class Validators {
     }
   }
 
-  failure(question: { path: string; timeoutMs: number }, faults: Fault[], enough = 1): ChainError {
+  failure(question: Pick<Question<unknown>, 'path' | 'timeoutMs' | 'isDenialSure'>, faults: Fault[], enough = 1): ChainError {
     return failureOf(question, faults, { enough, faulty: this.faulty, believed: this.enough });
   }
 }

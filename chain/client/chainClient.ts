@@ -231,7 +231,7 @@ class VerifyingChainClient implements ChainClient, Courier {
           if (!wanted.aborted) listener(block);
           height += 1;
         } catch (error) {
-          if (onPruned && isPruned(error)) return onPruned(error);
+          if (onPruned && isPruned(error) && error.details.isUnanimous) return onPruned(error);
           this.#logger.warn('a past block could not be read', { code: (error as ChainError).code, height, fault: (error as Error).message });
           await sleep(10 * this.#timing.retryMs);
         }

@@ -31,6 +31,8 @@ export interface ChainErrorDetails {
   stored?: string;
   /** With `Timeout` of a transaction that validators have: how it ends after all. Rejects with 'Expired' or 'Stopped'. */
   result?: Promise<TransactionResult>;
+  /** With `Pruned`: every endpoint says so, and none of them is an archive that is only away. */
+  isUnanimous?: boolean;
   /** Endpoints that did not answer, or not with anything usable, and why. */
   faults?: { endpoint: string; fault: string }[];
 }

@@ -16,6 +16,16 @@ it.each<[Fault['kind'][], string]>([
   expect(failureOf({ path: '/', timeoutMs: 1 }, kinds.map((kind) => ({ endpoint: 'e', kind, fault: kind })), { enough: 1, faulty: 1, believed: 2 }).code).toBe(code);
 });
 
+it.each<[Fault['kind'][], string, boolean | undefined]>([
+  [['gone', 'gone', 'missing', 'missing'], 'NotFound', undefined],
+  [['gone', 'gone', 'gone', 'missing'], 'Pruned', false],
+  [['gone', 'gone', 'gone', 'unreachable'], 'Pruned', false],
+  [['gone', 'gone', 'gone', 'gone'], 'Pruned', true],
+])('where only who would know denies, %j make %s', (kinds, code, isUnanimous) => {
+  const error = failureOf({ path: '/', timeoutMs: 1, isDenialSure: true }, kinds.map((kind) => ({ endpoint: 'e', kind, fault: kind })), { enough: 1, faulty: 1, believed: 2 });
+  expect([error.code, error.details.isUnanimous]).toEqual([code, isUnanimous]);
+});
+
 it('keeps little of what a validator makes an error say', () => expect(faultOf({ url: 'e' }, new Error('x'.repeat(1_000_000))).fault).toHaveLength(1_000));
 
 it('takes the words of most of those that give the code of most', () => {

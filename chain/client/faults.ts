@@ -63,15 +63,16 @@ function kindsThatCount(faults: readonly Fault[], { faulty, believed }: Asked): 
   return new Set(absent ? [absent] : kinds.length - others.length < believed ? others : kinds);
 }
 
-export function failureOf({ path, timeoutMs }: { path: string; timeoutMs: number }, faults: readonly Fault[], asked: Asked): ChainError {
-  const [{ enough }, kinds] = [asked, kindsThatCount(faults, asked)];
+export function failureOf({ path, timeoutMs, isDenialSure }: { path: string; timeoutMs: number; isDenialSure?: true }, faults: readonly Fault[], asked: Asked): ChainError {
+  const isDenied = isDenialSure && faults.filter(({ kind }) => kind === 'missing').length > asked.faulty;
+  const [{ enough }, kinds] = [asked, kindsThatCount(isDenied ? faults.filter(({ kind }) => kind !== 'gone') : faults, asked)];
   const said = faults.map(({ endpoint, fault }) => `${endpoint}: ${fault}`).join('; ');
   const what = path.split('?')[0];
   const who = enough === 1 ? 'no validator' : `fewer than ${enough} validators`;
   const details = (of = faults) => ({ faults: of.map(({ endpoint, fault }) => ({ endpoint, fault })) });
   if (kinds.has('unverified')) return new ChainError('Unverified', `${who} gave an answer to ${what} that verifies (${said})`, details());
   if (kinds.has('behind')) return new ChainError('Timeout', `${who} ${enough === 1 ? 'was' : 'were'} far enough within ${timeoutMs} ms for ${what} (${said})`, details());
-  if (kinds.has('gone')) return new ChainError('Pruned', said, details());
+  if (kinds.has('gone')) return new ChainError('Pruned', said, { ...details(), isUnanimous: faults.every(({ kind }) => kind === 'gone') });
   if (kinds.has('missing')) return new ChainError('NotFound', said, details(faults.filter(({ kind }) => kind === 'missing')));
   return new ChainError('Unreachable', `${who} answered ${what} (${said})`, details());
 }

@@ -114,14 +114,17 @@ describe('receipts', () => {
   it('are waited for from an archive that is the slowest, by who asks what was dropped', async () => {
     const pruned = { found: [], prunedBefore: 7 };
     const enough: boolean[] = [];
+    const endpoints = [0, 0, 0].map((failures) => ({ failures }));
     const askAll = (_: unknown, areEnough: (answers: object[]) => boolean) => {
       enough.push(areEnough([pruned, pruned]), areEnough([pruned, { found: [], prunedBefore: 0 }]));
       return Promise.resolve({ answers: [pruned, pruned], faults: [] });
     };
-    const reader = new ReceiptReader({ enough: 2, askAll } as unknown as Validators, {} as KnownSets, network.chain.genesis, DEFAULT_TIMING);
+    const reader = new ReceiptReader({ enough: 2, askAll, pool: { endpoints } } as unknown as Validators, {} as KnownSets, network.chain.genesis, DEFAULT_TIMING);
     await reader.receiptsFor(object, 1, () => undefined);
     await reader.receiptsFor(object, 1);
-    expect(enough).toEqual([false, true, true, true]);
+    endpoints[2]!.failures = 1;
+    await reader.receiptsFor(object, 1, () => undefined);
+    expect(enough).toEqual([false, true, true, true, true, true]);
   });
 
   it.each([{ kind: 'Workload' }, { namespace: 'bank' }, { name: 'till' }])('of an object are not those of one with %j', async (other) => {

@@ -43,6 +43,7 @@ export class ReceiptReader {
     return this.validators.ask({
       path: `/v1/receipts/${encodeURIComponent(receiptId)}`,
       timeoutMs: this.timing.callMs,
+      isDenialSure: true,
       read: (body) => {
         const { bundle, verified } = this.#verify(body);
         const { receiptId: found } = verified.statement.predicate;
@@ -65,8 +66,9 @@ export class ReceiptReader {
       },
     };
     const enough = this.validators.enough;
-    // Who cares for what was dropped waits for an archive, which may be the slowest.
-    const areEnough = (some: Search[]) => some.length >= enough && (!onPruned || some.some(({ prunedBefore }) => prunedBefore === 0));
+    // Who cares for what was dropped waits for an archive, which may be the slowest; not for one that has just failed.
+    const isWhole = (some: Search[]) => some.some(({ found, prunedBefore }) => prunedBefore === 0 || found.length === limit) || some.length >= this.validators.pool.endpoints.filter(({ failures }) => failures === 0).length;
+    const areEnough = (some: Search[]) => some.length >= enough && (!onPruned || isWhole(some));
     const { answers, faults } = await this.#searches.through(() => this.validators.askAll(question, areEnough, GRACE_MS));
     if (answers.length < enough) {
       const { message, details } = this.validators.failure(question, faults);

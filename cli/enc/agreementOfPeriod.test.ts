@@ -14,7 +14,7 @@ const deployed = (height: number, version: string, state: string) => ({
 const records: Record<string, unknown> = { ...deployed(10, '1.0', 'Terminated'), ...deployed(30, '2.0', 'InForce') };
 const receipts = ([[10, 'Deployed'], [20, 'Terminated'], [30, 'Deployed']] as const).map(([blockHeight, code]) => ({ predicate: { blockHeight, timestamp: blockHeight, outcome: 'applied', code } }));
 const history = vi.fn(({ to }: { to: number }) => Promise.resolve({ statements: receipts.filter(({ predicate }) => predicate.blockHeight <= to) }));
-const client = { history, policySet: () => ({ agreements: [{ name: 'deal', hash: present }] }), getState: (key: string) => Promise.resolve({ value: records[key] }) };
+const client = { history, policySet: () => ({ agreements: [{ name: 'deal', hash: present, state: 'InForce' }] }), getState: (key: string) => Promise.resolve({ value: records[key] }) };
 const of = (from: number, to: number) => agreementOfPeriod(client as unknown as Parameters<typeof agreementOfPeriod>[0], 'deal', { from, to });
 
 it.each([
@@ -31,7 +31,8 @@ it('needs no old receipts of one that is there since before the period', async (
 });
 
 it.each([
-  [1, 9, /had no such agreement by the end of the period/],
+  [1, 9, /no agreement of this name was in force in the period/],
+  [21, 29, /no agreement of this name was in force/],
   [1, 40, /2 agreements had this name in the period, the last from 1970-01-01T00:00:00.030Z on/],
   [20, 30, /2 agreements/],
 ])('is none of the blocks %i to %i', async (from, to, message) => {

@@ -87,4 +87,5 @@ it('outlives the validators: what is saved from it verifies offline', async () =
   for (const id of [old, recent]) expect(enc('http://127.0.0.1:1', 'verify', '--offline', path.join(folder, `${id}.json`))).toMatchObject({ status: 0 });
   // It may be behind, so it does not say that there is none.
   expect(enc(archive(), 'verify', 'ab'.repeat(32))).toMatchObject({ status: 2, stderr: expect.stringContaining('no validator answers this relay') });
+  expect(enc(archive(), 'receipts', '--for', 'workload/other', '-n', 'shop')).toMatchObject({ status: 2, stderr: expect.stringContaining('it may be behind') });
 }, 60_000);

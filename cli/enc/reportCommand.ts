@@ -92,19 +92,19 @@ async function writeReport(chain: OpenChain, { in: namespace, agreement, from = 
   const end = Math.min(to, head.timestamp + 1);
   if (from >= end) throw new CliError(`--from ${new Date(from).toISOString()} is not before ${new Date(end).toISOString()}, where the period or the chain ends`);
   const blocks = await blocksOf(chain, { from, end });
-  const terms = agreement === undefined ? undefined : await agreementOfPeriod(client, agreement, blocks);
   const scope = namespaceScope(namespace);
   const { statements, saved: history } = await client.history({ scope, ...blocks });
-  const { after } = periodOf(history);
-  if (after !== null && after >= from) throw new CliError(`--from ${timeOf(from)}: the validators have no blocks before ${blocks.from}, and there are receipts of the period before that; name an archive in --endpoints`);
+  mustReachBack(history, from);
   if (!isEnforced(history)) throw new CliError(`--in ${namespace}: the chain has no receipt of this namespace, so there is nothing to report on; is its name right, and is it enforced?`);
   const receipts = statements.map(({ predicate }) => predicate).filter(({ timestamp }) => timestamp >= from && timestamp < end);
+  // A period that was left open begins with its first receipt.
+  const period = from > 0 ? blocks : { ...blocks, from: receipts[0]?.blockHeight ?? blocks.to };
+  const terms = agreement === undefined ? undefined : await agreementOfPeriod(client, agreement, period);
   const findings = complianceFindings(receipts, terms);
   const proof = history.parts.at(-1)!.header;
   const header: ReportHeader = {
     chainId: client.chainId,
     namespace,
-    // A period that was left open begins with its first receipt.
     from: from > 0 ? from : (receipts[0]?.timestamp ?? end),
     to: end,
     height: proof.height,
@@ -120,6 +120,12 @@ async function writeReport(chain: OpenChain, { in: namespace, agreement, from = 
   writeFileSync(path.join(out, 'assessment-results.json'), `${JSON.stringify(oscalReport(header, findings), null, 2)}\n`);
   writeFileSync(path.join(out, 'report.html'), htmlReport(header, findings));
   return [...linesOf(findings), '', NOT_SHOWN, basisOf({ ...header, from }), `${ids.size} receipts, ${HISTORY_FILE}, report.html and assessment-results.json (OSCAL) are in ${out}`].join('\n');
+}
+
+/** Its first block is the first that validators have, where the period begins before that. Throws CliError. */
+function mustReachBack(history: SavedHistory, from: number): void {
+  const { after } = periodOf(history);
+  if (after !== null && after >= from) throw new CliError(`--from ${timeOf(from)}: the validators have no blocks before ${history.from}, and there are receipts of the period before that; name an archive in --endpoints`);
 }
 
 /** No others than the period's: who gets their proof sees no more receipts than the report is about, and a long history does not reach back to all that came before. */

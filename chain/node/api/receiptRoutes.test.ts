@@ -27,7 +27,7 @@ async function listing(each: number, text: string) {
   const { keys, set } = testSet(1);
   const context = { store, keys: keys[0]!, sets: () => [{ since: 1, hash: '', set, endpoints: {}, changedBy: null }] } as unknown as ApiContext;
   const route = receiptRoutes(context, new LongReads()).find(({ path: served }) => served === '/v1/receipts')!;
-  const list = async (kind: string, limit: number) => (await route.handle({ kind, limit }, {} as never, undefined as never)) as { receipts: ReceiptBundle[]; prunedBefore?: number };
+  const list = async (kind: string, limit: number) => (await route.handle({ kind, limit }, { headers: {} } as never, undefined as never)) as { receipts: ReceiptBundle[]; prunedBefore?: number };
   return { store, list };
 }
 

@@ -10,6 +10,8 @@ import { hashParameter, mustFitKey, type Parameter, type Route } from './route.j
 import { keptFrom, mustBeKept } from './pruned.js';
 import { setSteps } from './validatorRoutes.js';
 
+/** A header that a relay gives a search which it answers because no validator does. */
+export const UNCONFIRMED = 'bpci-unconfirmed';
 const DEFAULT_LIMIT = 100;
 const MAX_LIMIT = 1_000;
 /** How far back a search looks that no index narrows to one object. */
@@ -63,10 +65,12 @@ export function receiptRoutes(context: ApiContext, longReads: LongReads): Route[
         { name: 'limit', in: 'query', description: 'at most so many', type: 'integer', default: DEFAULT_LIMIT, minimum: 1, maximum: MAX_LIMIT },
       ],
       answer: { type: 'object', required: ['receipts'], properties: { receipts: { type: 'array' }, prunedBefore: { type: 'integer' } } },
-      handle: async ({ kind, namespace, name, limit }, { socket }) => {
+      handle: async ({ kind, namespace, name, limit }, { socket, headers }) => {
         mustFitKey('name', [kind, namespace, name].join(''));
         const subject = { kind: kind as string, namespace: namespace as string | undefined, name: name as string | undefined };
-        return longReads.gather(find(context, subject, limit as number), socket);
+        const found = await longReads.gather(find(context, subject, limit as number), socket);
+        if (found.receipts.length === 0 && UNCONFIRMED in headers) throw new ApiError('NotYet', 'this relay has no such receipt, but no validator answers it and it may be behind; try again, or ask one of them');
+        return found;
       },
     },
   ];

@@ -36,6 +36,13 @@ it.each<[string, string, number | 'silent', string, 'own' | number]>([
   expect(await answered).toBe(by);
 });
 
+it('with all blocks, says itself that there is no receipt of which validators cannot tell', async () => {
+  const ordered = () => [{ transport: { text: () => Promise.resolve({ status: 410, type: 'application/json', body: '{}' }) } }];
+  const own = vi.fn();
+  forwardSigned({ ...through({ ordered }), hasBefore: () => true }, own, new HeldBytes())({ method: 'GET', url: `/v1/receipts/${OTHER}`, headers: {} } as IncomingMessage, {} as ServerResponse);
+  await vi.waitFor(() => expect(own).toHaveBeenCalledOnce());
+});
+
 it.each([
   [['400'], 200, /^log\n400\n/],
   [['401'], 503, /does not have the entries/],

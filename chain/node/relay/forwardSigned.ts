@@ -6,6 +6,7 @@ import { settlesWithin } from '../../../api/settlesWithin.js';
 import type { Endpoint, EndpointPool } from '../../client/endpointPool.js';
 import { GONE } from '../../client/transport.js';
 import { ApiError } from '../api/apiError.js';
+import { UNCONFIRMED } from '../api/receiptRoutes.js';
 
 /** No dot, percent sign or backslash in the path: "receipts/../blocks" would be asked as another. */
 const SIGNED = /^\/v1\/(receipts(\/[\w/-]*)?(\?|$)|log\/checkpoint$|halt$)/;
@@ -50,18 +51,24 @@ export function forwardSigned(forwarding: Forwarding, own: RequestListener, held
     const passed = request.headers[PASSED]?.toString().split(',') ?? [];
     if (passed.includes(self) || passed.length >= MAX_RELAYS) return reply(notYet(`no validator answers within ${MAX_RELAYS} relays; try again, or ask one of them`));
     const asked = ask(forwarding, url, { [PASSED]: [...passed, self].join(',') });
-    void isOwnBetter(forwarding, url, asked).then(async (isBetter) => (isBetter ? own(request, response) : reply(await asked)));
+    void whyOwn(forwarding, url, asked).then(async (why) => {
+      if (why === 'unanswered') request.headers[UNCONFIRMED] = 'true';
+      return why ? own(request, response) : reply(await asked);
+    });
   };
 }
 
-/** Whether the relay has receipts that the validators have dropped, or do not give while the caller still waits. */
-async function isOwnBetter({ has, hasBefore, timeoutMs }: Forwarding, path: string, asked: Promise<Answer>): Promise<boolean> {
+/** Why the relay answers itself, if it does: it knows of older receipts than the validators, or they give none while the caller still waits. */
+async function whyOwn({ has, hasBefore, timeoutMs }: Forwarding, path: string, asked: Promise<Answer>): Promise<'older' | 'unanswered' | undefined> {
   const id = ONE_RECEIPT.exec(path)?.[1];
-  if (id === undefined ? !path.startsWith(SEARCH) : !has(id)) return false;
-  if (!(await settlesWithin(asked, (2 * timeoutMs) / 3))) return true;
+  if (id === undefined && !path.startsWith(SEARCH)) return undefined;
+  // With all blocks, it knows that there is none.
+  if (id !== undefined && !has(id)) return (await asked).status === GONE && hasBefore(2) ? 'older' : undefined;
+  if (!(await settlesWithin(asked, (2 * timeoutMs) / 3))) return 'unanswered';
   const { status, body } = await asked;
+  if (status !== 200) return 'unanswered';
   const prunedBefore = PRUNED_BEFORE.exec(body.slice(-40))?.[1];
-  return status !== 200 || (prunedBefore !== undefined && hasBefore(Number(prunedBefore)));
+  return prunedBefore !== undefined && hasBefore(Number(prunedBefore)) ? 'older' : undefined;
 }
 
 /** The best first, and the next beside one that is slow, until one has what is asked for; else the refusal that tells most. */
