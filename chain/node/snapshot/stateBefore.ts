@@ -4,7 +4,7 @@ import os from 'node:os';
 import path from 'node:path';
 import { headerHash } from '../../../receipts/headerHash.js';
 import type { BlockHeader } from '../../../receipts/types.js';
-import { ChainError } from '../../client/chainError.js';
+import { isPruned } from '../../client/chainError.js';
 import { EndpointPool } from '../../client/endpointPool.js';
 import { DEFAULT_TIMING } from '../../client/timing.js';
 import { GONE } from '../../client/transport.js';
@@ -27,7 +27,7 @@ interface Asked {
 const isContinued = (client: Asked['client'], header: BlockHeader): Promise<boolean> =>
   client.headerAt(header.height + 1).then(
     ({ previousHash }) => previousHash === headerHash(header),
-    (error: unknown) => (error instanceof ChainError && error.code === 'Pruned') || Promise.reject(error),
+    (error: unknown) => isPruned(error) || Promise.reject(error),
   );
 
 /** From the newest snapshot before the block; undefined when nobody gives one. `endpoints`: HTTP APIs of validators, none of them believed. */
