@@ -1,6 +1,7 @@
 // The genesis document of a new network, signed by a creator's key: its limits and fees are the agreement's, what differs is given.
 import { randomUUID } from 'node:crypto';
 import { MICRO_PER_BPI as BPI } from '../../api/amounts.js';
+import { DAY_MS } from '../../api/durations.js';
 import type { Ed25519KeyPair } from '../../crypto/ed25519.js';
 import { signGenesis } from '../../chain/ledger/genesis.js';
 import { SUPPORTED_PROTOCOL } from '../../chain/ledger/protocol/protocol.js';
@@ -13,6 +14,8 @@ const VALIDATOR_ACCOUNT = { roles: ['validator' as const], balance: 1_000 * BPI,
 const ECONOMICS: Genesis['economics'] = { minimumStake: 500 * BPI, schedulingFee: 1_000, receiptFee: 1, consensusFee: 10 };
 /** In the supply from the beginning: what rewards are paid from when fees do not suffice, and the insurance fund of 10.2. */
 const ECONOMY = { rewardPool: 1_000_000 * BPI, insuranceFund: 100_000 * BPI, parameters: {} };
+/** The most there may be: the usual two days for a ballot would pass within one slow block of a trial network. Both periods end with the last ballot. */
+const TRIAL_PARAMETERS = { commitMs: 30 * DAY_MS, revealMs: 30 * DAY_MS };
 const BASE_TIMEOUT_MS = 1_000;
 const MAX_TIMEOUT_MS = 2_000;
 const MAX_BLOCK_BYTES = 2 * 1024 * 1024;
@@ -51,7 +54,7 @@ export function newGenesis(given: NewGenesis, creator: Ed25519KeyPair): Genesis 
     },
     economics: ECONOMICS,
     protocol: SUPPORTED_PROTOCOL,
-    ...(given.economy === false ? {} : { economy: { ...ECONOMY, ...(given.trialDayMs === undefined ? {} : { trialDayMs: given.trialDayMs }) } }),
+    ...(given.economy === false ? {} : { economy: { ...ECONOMY, ...(given.trialDayMs === undefined ? {} : { trialDayMs: given.trialDayMs, parameters: TRIAL_PARAMETERS }) } }),
     accounts: [...given.accounts, ...given.validators.map(({ address: name, ed25519PublicKey: publicKey }) => ({ publicKey, name, ...VALIDATOR_ACCOUNT }))],
     creator: { publicKey: creator.publicKey, signature: '' },
   };
