@@ -17,6 +17,15 @@ async function forgetWorkloads({ access, named }: StoryContext): Promise<void> {
   for (const policy of STORY_POLICIES) await access.remove('BisoPolicy', named(policy));
 }
 
+/** Facts that wait for votes, ballots and timelocks while the rest is told. The appeal has fourteen seconds: until it is filed, nothing else takes the processor. */
+async function beginWaiting(story: LocalStory, attempts: number): Promise<Promise<Fact>[]> {
+  let filed!: () => void;
+  const isFiled = new Promise<void>((resolve) => (filed = resolve));
+  const appeal = attempted(attempts, () => slashIsReversed(story, filed));
+  await Promise.race([isFiled, appeal.catch(() => undefined)]);
+  return [appeal, attempted(attempts, () => parameterChangesAfterItsTimelock(story))];
+}
+
 /** Runs every fact and hands each over as it is known. Policies come before the agreement that names them. */
 export async function runStory(
   story: LocalStory,
@@ -33,8 +42,7 @@ export async function runStory(
   };
   await forgetWorkloads(story);
   await tell(clusterRegisters(story));
-  // They wait for votes, ballots and timelocks while the rest is told.
-  const waiting = waits ? [slashIsReversed, parameterChangesAfterItsTimelock].map((fact) => attempted(attempts, () => fact(story))) : [];
+  const waiting = waits ? await beginWaiting(story, attempts) : [];
   for (const begun of waiting) begun.catch(() => undefined);
   await tell(policiesBecomeActive(story));
   const moved = runningWorkloadIsMoved(story);

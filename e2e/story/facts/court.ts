@@ -32,7 +32,8 @@ function doubleVote({ chainId, validatorSet }: LocalStory, keyFile: string, heig
   return { first: vote(), second: vote() };
 }
 
-export async function slashIsReversed(story: LocalStory): Promise<Fact> {
+/** `filed`: the cluster has the Dispute. */
+export async function slashIsReversed(story: LocalStory, filed: () => void): Promise<Fact> {
   const { layout, client, genesis, access } = story;
   const validator = story.validatorSet.validators.at(-1)!;
   const keyFile = path.join(layout.mainnetDir, `validator-${story.validatorSet.validators.length - 1}`, 'validator.key');
@@ -56,6 +57,7 @@ export async function slashIsReversed(story: LocalStory): Promise<Fact> {
   dispute.spec.subject = `slash/${slash}`;
   const signed = await signObject(story, dispute, [['dispute', 'sign', '--key', keyFile]]);
   await accepted(access.apply(signed));
+  filed();
   // Its id follows from what was signed: ballots are due within seconds, however late the object's status tells of the case.
   const caseId = caseIdOf(genesis.chainId, signed.spec)!;
   await arbitrators.sitOn(caseId, true, TIMEOUT_MS);
