@@ -4,7 +4,7 @@ import { blockHeaderShape, certificateShape } from '../../receipts/chainShapes.j
 import { array, hex, integer, json, literal, nullable, object, ShapeError, text, type Shape } from '../../receipts/shape.js';
 import { MAX_SET_STEPS, setStepShape } from '../../receipts/setSteps.js';
 import type { BlockHeader, Certificate, SetStep } from '../../receipts/types.js';
-import { provedAnswerMembers, type ProvedAnswer } from '../../receipts/verify/verifySavedHistory.js';
+import { PROVED_ANSWER_MEMBERS, provedAnswerShape, type ProvedAnswer } from '../../receipts/verify/verifySavedHistory.js';
 import { batchPlaceShape } from '../batchSignature.js';
 import type { Acknowledgement, FinalisedBlock } from '../types.js';
 import { MAX_ANSWER_BYTES, type AnswerSize } from './transport.js';
@@ -66,7 +66,7 @@ export const stateListAnswer: Shape<StateListAnswer> = open(
   ['header', 'certificate', 'entries', 'more'],
 );
 
-export const historyAnswer: Shape<ProvedAnswer> = open(object(provedAnswerMembers), Object.keys(provedAnswerMembers));
+export const historyAnswer: Shape<ProvedAnswer> = open(provedAnswerShape, PROVED_ANSWER_MEMBERS);
 
 export const frontierAnswer: Shape<{ size: number; frontier: string[] }> = open(object({ size: integer(), frontier: array(hex(32), 0, 53) }), [
   'size',

@@ -16,6 +16,8 @@ export type ChainErrorCode =
   | 'NotFound'
   /** f+1 validators say that they keep it no more. */
   | 'Pruned'
+  /** More than a client keeps in memory at once; the message says what part to ask for. */
+  | 'TooLong'
   | 'NoKey'
   | 'NotStarted'
   | 'Stopped'

@@ -1,9 +1,11 @@
 // All receipts of an object, a namespace or an account between two heights: whole, or refused.
+import { MARK_EVERY } from '../../receipts/history.js';
 import type { Statement } from '../../receipts/types.js';
 import type { HistoryRange } from '../../receipts/verify/verifyHistory.js';
 import { verifyPart, type ProvedAnswer } from '../../receipts/verify/verifySavedHistory.js';
 import { historyAnswer } from './answers.js';
 import type { Question, Validators } from './askValidators.js';
+import { ChainError } from './chainError.js';
 import { BehindError } from './faults.js';
 import { unverified, type HeaderChain } from './headerChain.js';
 import type { ProvedHistory } from './types.js';
@@ -18,24 +20,43 @@ interface Part {
 /** Far from the 10,000 receipts or 6 MiB at which a validator ends an answer early; an honest one's is so only before a block with that much. */
 const isScant = ({ statements }: ProvedAnswer): boolean => statements.length < 1_000 && statements.reduce((sum, { length }) => sum + length, 0) < 2 ** 20;
 
+/** An honest validator's is so only for receipts of protocol version 1. */
+const isPadded = ({ later }: ProvedAnswer): boolean => later.length >= MARK_EVERY;
+
+const MIB = 2 ** 20;
+/** Of all parts as they are saved; half of what a file that is read may have. */
+const MAX_BYTES = 256 * MIB;
+
 export class HistoryReader {
   constructor(
     private readonly validators: Validators,
     private readonly chain: HeaderChain,
+    private readonly maxBytes = MAX_BYTES,
   ) {}
 
   /** Oldest first. One validator's answer is enough, for it is proved to leave nothing out; long ranges take several. Throws ChainError. */
   async read(range: HistoryRange, timeoutMs: number): Promise<ProvedHistory> {
     const parts: Part[] = [];
+    let [bytes, isWary] = [0, false];
     for (let { from } = range; from <= range.to; from = parts.at(-1)!.end + 1) {
       const question = this.#question({ ...range, from }, timeoutMs);
-      parts.push(await (parts.length > 0 && isScant(parts.at(-1)!.answer) ? this.#longest(question) : this.validators.ask(question)));
+      const part: Part = await (isWary ? this.#longest(question) : this.validators.ask(question));
+      bytes += Buffer.byteLength(JSON.stringify(part.answer));
+      if (bytes > this.maxBytes) throw this.#tooLong(range, from, part);
+      isWary ||= isScant(part.answer) || isPadded(part.answer);
+      parts.push(part);
     }
     const { chainId, sets } = this.chain;
     return {
       statements: parts.flatMap(({ statements }) => statements),
       saved: { version: 1, chainId, ...range, parts: parts.map(({ answer }) => answer), steps: [...sets.steps] },
     };
+  }
+
+  /** `part` did not fit any more; it begins with block `next`. */
+  #tooLong({ scope, from, to }: HistoryRange, next: number, { statements: [first] }: Part): ChainError {
+    const time = first ? `, of ${new Date(first.predicate.timestamp).toISOString()}` : '';
+    return new ChainError('TooLong', `the history of ${scope} in blocks ${from} to ${to} has more than ${this.maxBytes / MIB} MiB; ask for it in pieces: what fits ends before block ${next}${time}`);
   }
 
   /** Of so many that one is honest, as far as they answer: another could dole a history out block by block, each with the hashes of all that follow. */

@@ -101,8 +101,9 @@ export function executeBlock(reader: StateReader, input: BlockInput): BlockExecu
   const results: TransactionResult[] = [];
   const receipts: BuiltStatement[] = [];
   const usage = new Map<string, Usage>();
+  const protocol = protocolAt(reader, height);
   // Version 1 let a transaction of any size be stored for the price of its receipt.
-  const isNew = protocolAt(reader, height) >= 2;
+  const isNew = protocol >= 2;
   const transactions: ReadTransaction[] = [];
   for (const [at, transaction] of given.entries()) {
     if (!mayTake(at)) continue;
@@ -122,7 +123,7 @@ export function executeBlock(reader: StateReader, input: BlockInput): BlockExecu
     receipts.push(receipt);
   });
   chargeBlock(state, block, usage);
-  const history = recordHistory(state, receipts);
+  const history = recordHistory(state, receipts, protocol);
   recordSeen(
     state,
     height,

@@ -25,3 +25,8 @@ describe('what others wrote', () => {
     expect(JSON.parse(visible(JSON.stringify(names)))).toEqual(names);
   });
 });
+
+it('has as many rows as a long history', () => {
+  const lines = table(Array.from({ length: 200_000 }, (_, row) => [row, 'x'])).split('\n');
+  expect([lines.length, lines[0]]).toEqual([200_000, '0       x']);
+});

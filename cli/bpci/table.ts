@@ -9,7 +9,7 @@ export const visible = (text: string): string => text.replaceAll(UNSEEN, (charac
 /** Rows of cells as aligned lines; the first row is the heading. */
 export function table(rows: (string | number)[][]): string {
   const lines = rows.map((row) => row.map((cell) => oneLine(String(cell))));
-  const widths = (lines[0] ?? []).map((_, column) => Math.max(...lines.map((line) => (line[column] ?? '').length)));
+  const widths = (lines[0] ?? []).map((_, column) => lines.reduce((most, line) => Math.max(most, (line[column] ?? '').length), 0));
   return lines.map((line) => line.map((cell, column) => cell.padEnd(widths[column]!)).join('  ').trimEnd()).join('\n');
 }
 

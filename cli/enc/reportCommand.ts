@@ -128,7 +128,7 @@ function mustReachBack(history: SavedHistory, from: number): void {
   if (after !== null && after >= from) throw new CliError(`--from ${timeOf(from)}: the validators have no blocks before ${history.from}, and there are receipts of the period before that; name an archive in --endpoints`);
 }
 
-/** No others than the period's: who gets their proof sees no more receipts than the report is about, and a long history does not reach back to all that came before. */
+/** No others than the period's: who gets their proof sees no more receipts than the report is about. */
 async function blocksOf({ client }: OpenChain, { from, end }: { from: number; end: number }): Promise<{ from: number; to: number }> {
   const { height, timestamp } = client.head();
   /** Who began with a snapshot has no earlier headers. */

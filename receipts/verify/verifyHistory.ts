@@ -1,4 +1,4 @@
-// Verifies that a list of receipts is all of one scope's between two heights: the statements around the range and the hashes after it lead to the head in the ledger.
+// Verifies that a list of receipts is all of one scope's between two heights: the statements around the range and the hashes after it lead to a record in the ledger.
 import { fromHex, utf8 } from '../../crypto/encoding.js';
 import { parseJson } from '../../crypto/parseJson.js';
 import { extendHistory, scopesOf, type HistoryRecord } from '../history.js';
@@ -16,12 +16,14 @@ export interface HistoryRange {
 
 /**
  * `statements` are canonical JSON, oldest first: the last receipt before the range where there is one, those of the range, and
- * the first after it where there is one; `before` is the history ahead of them, `later` the leaf hashes (hex) behind them.
+ * the first after it where there is one; `before` is the history ahead of them, `later` the leaf hashes (hex) behind them,
+ * up to the last receipt or, with `mark`, until the history has that many.
  */
 export interface HistoryAnswer {
   before: HistoryRecord;
   statements: string[];
   later: string[];
+  mark?: number;
 }
 export const MAX_HISTORY_STATEMENTS = 10_000;
 export const MAX_HISTORY_LATER = 100_000;
@@ -33,9 +35,12 @@ export const historyAnswerMembers = {
   later: array(hex(32), 0, MAX_HISTORY_LATER),
 };
 
+/** Then the answer is whole only up to its last statement. */
+export const mayGoOn = ({ later, mark }: HistoryAnswer): boolean => later.length > 0 || mark !== undefined;
+
 export type HistoryVerdict = { ok: true; statements: Statement[]; /** With those next to the range. */ shown: Statement[] } | { ok: false; code: 'Malformed' | 'Incomplete'; message: string };
 
-/** `record` is the ledger's, proved under a certified header of height ≥ `to`. The verdict's statements are those of the range, oldest first. Never throws. */
+/** `record` is the ledger's, the mark's if the answer names one, proved under a certified header of height ≥ `to`. The verdict's statements are those of the range, oldest first. Never throws. */
 export function verifyHistory(answer: HistoryAnswer, { scope, from, to }: HistoryRange, record: HistoryRecord): HistoryVerdict {
   let history = answer.before;
   const statements: Statement[] = [];
@@ -54,11 +59,11 @@ export function verifyHistory(answer: HistoryAnswer, { scope, from, to }: Histor
 }
 
 /** The chain is in the order of heights, so one statement on either side shows that the range misses none. */
-function within(statements: Statement[], { before, later }: HistoryAnswer, { scope, from, to }: HistoryRange): HistoryVerdict {
+function within(statements: Statement[], answer: HistoryAnswer, { scope, from, to }: HistoryRange): HistoryVerdict {
   const heightOf = (statement: Statement | undefined): number | undefined => statement?.predicate.blockHeight;
   const inside = statements.filter(({ predicate }) => predicate.blockHeight >= from && predicate.blockHeight <= to);
-  if (before.count > 0 && !(heightOf(statements[0])! < from)) return refuse('Incomplete', `the last receipt of ${scope} before block ${from} is not shown`);
-  if (later.length > 0 && !(heightOf(statements.at(-1))! > to)) return refuse('Incomplete', `the first receipt of ${scope} after block ${to} is not shown`);
+  if (answer.before.count > 0 && !(heightOf(statements[0])! < from)) return refuse('Incomplete', `the last receipt of ${scope} before block ${from} is not shown`);
+  if (mayGoOn(answer) && !(heightOf(statements.at(-1))! > to)) return refuse('Incomplete', `the first receipt of ${scope} after block ${to} is not shown`);
   return { ok: true, statements: inside, shown: statements };
 }
 

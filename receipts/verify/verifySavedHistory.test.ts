@@ -31,6 +31,27 @@ describe('verifySavedHistory', () => {
     expect(heights({ ...saved, parts: parts.toReversed() })).toMatch(/is not shown/);
   });
 
+  describe('that ends at a mark', () => {
+    const upTo = (mark: number, from: number, to: number) => testHistory(validators, facts, { scope, from, to }, mark).saved;
+    const changed = (history: SavedHistory, changes: object) => ({ ...history, parts: [{ ...history.parts[0], ...changes }] });
+
+    it.each([2, 3, 5])('is whole where a later receipt is shown: mark %i', (mark) => expect(heights(upTo(mark, 1, 2))).toEqual([2]));
+
+    it('does not pass for the end of the history', () => {
+      expect(heights(upTo(2, 1, 9))).toMatch(/ends after block 2, not after block 9/);
+      expect(heights(changed(upTo(2, 1, 9), { mark: undefined }))).toMatch(/does not lead to the state root/);
+    });
+    it('does not hide the rest of its block', () => expect(heights(upTo(2, 3, 3))).toMatch(/ends before block 3/));
+    it('shows nothing by itself', () => {
+      const history = upTo(2, 4, 9);
+      expect(heights(changed(history, { before: JSON.parse(history.parts[0]!.value!) as object, statements: [] }))).toMatch(/is not shown/);
+    });
+    it('does not make a history empty by being absent', () => {
+      const none = testHistory(validators, [], { scope, from: 1, to: 9 }).saved;
+      expect(heights(changed(none, { mark: 7 }))).toMatch(/first receipt of namespace\/shop after block 9 is not shown/);
+    });
+  });
+
   it('is proved by a later set to whoever trusts an earlier one, by the steps between them', () => {
     const later = testValidators(4, 67, 2);
     const header = testHeader(validators.set, { height: 5, nextValidatorsHash: validatorsHash(later.set) });

@@ -2,14 +2,14 @@
 import { verifyStateProof, type StateProof } from '../../crypto/stateProof.js';
 import { parseJson } from '../../crypto/parseJson.js';
 import { blockHeaderShape, certificateShape, chainIdShape } from '../chainShapes.js';
-import { EMPTY_HISTORY, historyKey, type HistoryRecord } from '../history.js';
+import { EMPTY_HISTORY, historyKey, historyMarkKey, type HistoryRecord } from '../history.js';
 import { MAX_SET_STEPS, setStepShape } from '../setSteps.js';
 import { array, faultOf, hex, integer, literal, nullable, object, text, type Shape } from '../shape.js';
 import type { BlockHeader, Certificate, SetStep, Statement } from '../types.js';
 import { trustedSets, verifyTrusted, type Trust, type TrustFaultCode } from './trust.js';
-import { historyAnswerMembers, verifyHistory, type HistoryAnswer, type HistoryRange } from './verifyHistory.js';
+import { historyAnswerMembers, mayGoOn, verifyHistory, type HistoryAnswer, type HistoryRange } from './verifyHistory.js';
 
-/** What a validator answers: `value` is the scope's record as text, proved by `proof` under the header's state root. */
+/** What a validator answers: `value` is the scope's record or its mark as text, proved by `proof` under the header's state root. */
 export interface ProvedAnswer extends HistoryAnswer {
   header: BlockHeader;
   certificate: Certificate;
@@ -26,20 +26,23 @@ export interface SavedHistory extends HistoryRange {
 const MAX_PARTS = 10_000;
 const MAX_RECORD_TEXT = 1_024;
 
-export const provedAnswerMembers = {
+const provedAnswerMembers = {
   ...historyAnswerMembers,
   header: blockHeaderShape,
   certificate: certificateShape,
   value: nullable(text(0, MAX_RECORD_TEXT)),
   proof: object({ siblings: array(hex(32), 0, 256) }, { leaf: object({ path: hex(32), valueHash: hex(32) }) }),
 };
+const optionalMembers = { mark: integer(1) };
+export const provedAnswerShape: Shape<ProvedAnswer> = object(provedAnswerMembers, optionalMembers);
+export const PROVED_ANSWER_MEMBERS = Object.keys({ ...provedAnswerMembers, ...optionalMembers });
 const savedHistoryShape: Shape<SavedHistory> = object({
   version: literal(1),
   chainId: chainIdShape,
   scope: text(1, 1_024),
   from: integer(),
   to: integer(),
-  parts: array(object(provedAnswerMembers), 1, MAX_PARTS),
+  parts: array(provedAnswerShape, 1, MAX_PARTS),
   steps: array(setStepShape, 0, MAX_SET_STEPS),
 });
 
@@ -50,7 +53,7 @@ export type PartVerdict = { ok: true; statements: Statement[]; shown: Statement[
 export function verifyPart(answer: ProvedAnswer, range: HistoryRange): PartVerdict {
   const { header, value, proof } = answer;
   if (header.height < range.to) return refuse(`block ${header.height} proves nothing about block ${range.to}`);
-  const key = historyKey(range.scope);
+  const key = answer.mark === undefined ? historyKey(range.scope) : historyMarkKey(range.scope, answer.mark);
   if (!verifyStateProof(header.stateRoot, key, value ?? undefined, proof)) return refuse(`the proof of ${key} does not lead to the state root of block ${header.height}`);
   const end = endOf(answer, range.to);
   if (!(end >= range.from)) return refuse(`the answer about ${range.scope} ends before block ${range.from}`);
@@ -62,9 +65,9 @@ export function verifyPart(answer: ProvedAnswer, range: HistoryRange): PartVerdi
 }
 
 /** What did not fit an answer begins with the last receipt that it shows. */
-function endOf({ statements, later }: HistoryAnswer, to: number): number {
-  const last = statements.at(-1);
-  return later.length === 0 || last === undefined ? to : Math.min(to, heightIn(last) - 1);
+function endOf(answer: HistoryAnswer, to: number): number {
+  const last = answer.statements.at(-1);
+  return !mayGoOn(answer) || last === undefined ? to : Math.min(to, heightIn(last) - 1);
 }
 
 /** Whether it is a statement at all is checked with all others. */

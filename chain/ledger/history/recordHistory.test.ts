@@ -1,10 +1,11 @@
 // A heartbeat belongs to the history of each object that it changes something for, or a list that is proved to be whole would lack it; and to no other's, or a day of them would be all that a history reaches back.
 import { describe, expect, it } from 'vitest';
-import { historyKey, namespaceScope, objectScope, type HistoryRecord } from '../../../receipts/history.js';
+import { canonicalJson } from '../../../crypto/canonicalJson.js';
+import { accountScope, historyKey, historyMarkKey, MARK_EVERY, namespaceScope, objectScope, type HistoryRecord } from '../../../receipts/history.js';
 import { signServiceEndpoint } from '../../client/serviceEndpoint.js';
 import { ReadyChain } from '../testing/readyChain.js';
 import { nodeSecret } from '../testing/samplePayloads.js';
-import { testGenesis } from '../testing/testGenesis.js';
+import { keyOf, testGenesis } from '../testing/testGenesis.js';
 
 const chainOf = (protocol?: number) => new ReadyChain({}, testGenesis(protocol === undefined ? {} : { protocol }));
 const countOf = (chain: ReadyChain, scope: string) => chain.record<HistoryRecord>(historyKey(scope))?.count ?? 0;
@@ -48,4 +49,15 @@ it.each([['bank', 0], ['operator', 1]] as const)('an agreement that never was, e
   const chain = chainOf(2);
   expect(chain.run(sender, 'agreement.terminate', { name: 'made-up', uid: 'u', reason: '' }).code).toBe('Absent');
   expect(countOf(chain, objectScope('Agreement', '', 'made-up'))).toBe(count);
+});
+
+it.each([[2, true], [undefined, false]])('a history is marked in the midst of a block, and the mark stays: by version %s, %s', (protocol, isKept) => {
+  const chain = chainOf(protocol);
+  const scope = accountScope(keyOf('operator').publicKey);
+  chain.state.apply([[historyKey(scope), canonicalJson({ ...chain.record<HistoryRecord>(historyKey(scope)), count: MARK_EVERY - 2 })]]);
+  const ending = () => chain.sign('operator', 'agreement.terminate', { name: 'made-up', uid: 'u', reason: '' });
+  const { history } = chain.commit([ending(), ending(), ending()]);
+  chain.commit([ending()]);
+  const second = history.find((step) => step.scope === scope && step.index === 1)!.after;
+  expect([...chain.state.list('historyMark/')]).toEqual(isKept ? [[historyMarkKey(scope, MARK_EVERY), canonicalJson(second)]] : []);
 });

@@ -2,10 +2,10 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { afterAll, beforeAll, expect, it, vi } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { canonicalJson } from '../../../crypto/canonicalJson.js';
 import { SparseMerkleTree } from '../../../crypto/sparseMerkleTree.js';
-import { historyKey, namespaceScope } from '../../../receipts/history.js';
+import { historyKey, historyMarkKey, MARK_EVERY, namespaceScope } from '../../../receipts/history.js';
 import { MerkleFrontier } from '../../../receipts/merkle/merkleFrontier.js';
 import type { BlockHeader } from '../../../receipts/types.js';
 import type { Question, Validators } from '../../client/askValidators.js';
@@ -40,14 +40,17 @@ afterAll(async () => {
 const certify = vi.fn();
 
 type Heights = { from: number; to: number };
+/** `height` of the head, the counts of the `marks` in its state, and what the client takes. */
+type World = { height?: number; marks?: number[]; maxBytes?: number };
 
 /** `tamper` is what a validator that lies makes of its answer, `instead` the heights that it answers for. The second that is asked is honest. */
-function reader(tamper: (answer: Record<string, unknown>) => object = (answer) => answer, instead = (asked: Heights) => asked): HistoryReader {
-  const record = canonicalJson([...store.history(scope, 1, BLOCKS + SMALL_BLOCKS)].at(-1)!.after);
-  const tree = SparseMerkleTree.fromEntries([[historyKey(scope), record]]);
-  const { header, certificate } = store.header(BLOCKS + SMALL_BLOCKS)!;
+function reader(tamper: (answer: Record<string, unknown>) => object = (answer) => answer, instead = (asked: Heights) => asked, { height = BLOCKS + SMALL_BLOCKS, marks = [], maxBytes }: World = {}): HistoryReader {
+  const records = Array.from(store.history(scope, 1, height), ({ after }) => canonicalJson(after));
+  const state = new Map([[historyKey(scope), records.at(-1)!], ...marks.map((count) => [historyMarkKey(scope, count), records[count - 1]!] as const)]);
+  const tree = SparseMerkleTree.fromEntries(state);
+  const { header, certificate } = store.header(height)!;
   const head = { header: { ...header, stateRoot: tree.rootHex } as BlockHeader, certificate: certificate!, tree };
-  const kept = { get: () => record, history: store.history.bind(store), historyBefore: store.historyBefore.bind(store), log: store.log, receiptsFrom: 0, headersFrom: 0 };
+  const kept = { get: (key: string) => state.get(key), history: store.history.bind(store), historyBefore: store.historyBefore.bind(store), log: store.log, receiptsFrom: 0, headersFrom: 0 };
   const [route] = historyRoutes({ store: kept, head: () => head } as unknown as ApiContext, new LongReads());
   const ask = async <T>({ path: asked, read }: Question<T>, heightsOf = instead): Promise<T> => {
     const query = new URL(asked, 'http://validator').searchParams;
@@ -55,7 +58,7 @@ function reader(tamper: (answer: Record<string, unknown>) => object = (answer) =
     return read(tamper((await route!.handle({ scope: query.get('scope')!, ...heightsOf({ from: Number(query.get('from')), to: Number(query.get('to')) }) }, {} as never, undefined as never)) as Record<string, unknown>));
   };
   const askAll = async <T>(question: Question<T>) => ({ answers: [await ask(question), await ask(question, (asked) => asked)] });
-  return new HistoryReader({ ask, askAll } as unknown as Validators, { chainId: 'test-chain', sets: { steps: [] }, started: true, head: head.header, certify } as unknown as HeaderChain);
+  return new HistoryReader({ ask, askAll } as unknown as Validators, { chainId: 'test-chain', sets: { steps: [] }, started: true, head: head.header, certify } as unknown as HeaderChain, maxBytes);
 }
 
 it('comes in parts that end between two blocks', async () => {
@@ -96,4 +99,42 @@ it('is refused for its certificate, also at a header that is known: that is save
 it('does not go on for ever with a validator that shows the same part again', async () => {
   let first: object | undefined;
   await expect(reader((answer) => (first ??= answer)).read({ scope, from: 1, to: BLOCKS }, 1_000)).rejects.toThrow(/ends before block 3/);
+});
+
+it('says what to ask for where it is more than the client keeps', async () => {
+  const read = (to: number) => reader(undefined, undefined, { maxBytes: 8 * 2 ** 20 }).read({ scope, from: 1, to }, 1_000);
+  await expect(read(BLOCKS)).rejects.toMatchObject({ code: 'TooLong', message: expect.stringMatching(/more than 8 MiB; .* ends before block 3, of 1970-01-01T00:00:01.003Z$/) as string });
+  expect((await read(2)).statements).toHaveLength(2 * A_BLOCK);
+});
+
+describe('with many receipts after it', () => {
+  const BEFORE = 4 * A_BLOCK + 1 + SMALL_BLOCKS;
+  /** Of three more blocks; the second's one receipt is marked. */
+  const sizes = [MARK_EVERY - 1 - BEFORE, 1, MARK_EVERY + 10];
+  const [last, height] = [BLOCKS + SMALL_BLOCKS, BLOCKS + SMALL_BLOCKS + sizes.length];
+  beforeAll(async () => {
+    for (const [at, size] of sizes.entries()) await store.commit({ block: testBlock(last + 1 + at, size, log), state: [] });
+  });
+  const both = [MARK_EVERY, 2 * MARK_EVERY];
+
+  it.each<[string, number, number[], { mark?: number; hashes: number }]>([
+    ['at the next mark', last, both, { mark: MARK_EVERY, hashes: MARK_EVERY - BEFORE - 1 }],
+    ['at the receipt after it, if that is marked', last + 1, both, { mark: MARK_EVERY, hashes: 0 }],
+    ['at the mark after its own', last + 2, both, { mark: 2 * MARK_EVERY, hashes: MARK_EVERY - 1 }],
+    ['at the first mark of version 2', last, [2 * MARK_EVERY], { mark: 2 * MARK_EVERY, hashes: 2 * MARK_EVERY - BEFORE - 1 }],
+    ['at the head under version 1', last, [], { hashes: 2 * MARK_EVERY + 10 - BEFORE - 1 }],
+  ])('its proof ends %s', async (_, to, marks, proof) => {
+    const { saved, statements } = await reader(undefined, undefined, { height, marks }).read({ scope, from: last, to }, 1_000);
+    expect(statements).toHaveLength([...store.history(scope, last, to)].length);
+    expect(saved.parts.map(({ mark, later }) => ({ mark, hashes: later.length }))).toEqual([proof]);
+  });
+
+  it('is asked of several after an answer with more hashes than marks allow', async () => {
+    const asked = async (marks: number[]) => {
+      answers = 0;
+      await reader(undefined, undefined, { height, marks }).read({ scope, from: 1, to: BLOCKS }, 1_000);
+      return answers;
+    };
+    expect([await asked(both), await asked([])]).toEqual([2, 3]);
+  });
 });

@@ -1,6 +1,6 @@
 // GET /v1/history: all receipts of an object, a namespace or an account in a range of heights, with what shows that none is left out.
 import { fromUtf8, toHex } from '../../../crypto/encoding.js';
-import { EMPTY_HISTORY, historyKey } from '../../../receipts/history.js';
+import { EMPTY_HISTORY, historyKey, historyMarkKey, isMarked } from '../../../receipts/history.js';
 import { leafHash } from '../../../receipts/merkle/treeHash.js';
 import { MAX_HISTORY_LATER, MAX_HISTORY_STATEMENTS, type HistoryAnswer } from '../../../receipts/verify/verifyHistory.js';
 import { predicateIn } from '../../../receipts/predicateIn.js';
@@ -21,17 +21,6 @@ interface Shown {
   statement: string;
 }
 const heightOf = (statement: string): number => predicateIn(statement).blockHeight;
-
-/** At most so many and one more, for the caller to see that there are more. */
-function* taken<T>(items: Iterable<T>, most: number): Generator<undefined, T[]> {
-  const all: T[] = [];
-  for (const item of items) {
-    all.push(item);
-    if (all.length > most) break;
-    yield;
-  }
-  return all;
-}
 
 export function historyRoutes(context: ApiContext, longReads: LongReads): Route[] {
   const { store } = context;
@@ -57,13 +46,24 @@ export function historyRoutes(context: ApiContext, longReads: LongReads): Route[
     }
     return { inside, end: to };
   }
+  /** The receipts after a height, up to the first mark or else to the head. */
+  function* following(scope: string, end: number, head: number): Steps<{ entries: HistoryEntry[]; mark?: number }> {
+    const entries: HistoryEntry[] = [];
+    for (const entry of store.history(scope, end + 1, head)) {
+      if (entries.length > MAX_HISTORY_LATER) {
+        throw new ApiError('BadRequest', `${scope} got more than ${MAX_HISTORY_LATER} receipts after block ${end} under protocol version 1, which keeps no marks for a proof to end at; ask for later blocks`, 'from');
+      }
+      entries.push(entry);
+      const { after } = entry;
+      if (isMarked(after) && store.get(historyMarkKey(scope, after.count)) !== undefined) return { entries, mark: after.count };
+      yield;
+    }
+    return { entries };
+  }
   function* answer(scope: string, from: number, to: number, head: number): Steps<HistoryAnswer> {
     const [previous, beforePrevious] = store.historyBefore(scope, from, 2);
     const { inside, end } = yield* page(scope, from, to);
-    const [next, ...rest] = yield* taken(store.history(scope, end + 1, head), MAX_HISTORY_LATER + 1);
-    if (rest.length > MAX_HISTORY_LATER) {
-      throw new ApiError('BadRequest', `${scope} has more than ${MAX_HISTORY_LATER} receipts after block ${end}; ask for later blocks`, 'from');
-    }
+    const { entries: [next, ...rest], ...marked } = yield* following(scope, end, head);
     const known = [beforePrevious, previous, inside[0]?.entry, next].find((entry) => entry !== undefined);
     const isWhole = known === undefined ? store.get(historyKey(scope)) === undefined : beforePrevious !== undefined || known.after.count === 1;
     if (!isWhole && store.headersFrom > 0) throw pruned(store, `the two receipts of ${scope} before block ${from}, which show that none is left out, are`, 'from');
@@ -74,7 +74,7 @@ export function historyRoutes(context: ApiContext, longReads: LongReads): Route[
       later.push(toHex(leafHash(entryOf(leaf))));
       yield;
     }
-    return { before: beforePrevious?.after ?? EMPTY_HISTORY, statements: [...beside(previous), ...inside.map(({ statement }) => statement), ...beside(next)], later };
+    return { before: beforePrevious?.after ?? EMPTY_HISTORY, statements: [...beside(previous), ...inside.map(({ statement }) => statement), ...beside(next)], later, ...marked };
   }
   return [
     {
@@ -93,10 +93,11 @@ export function historyRoutes(context: ApiContext, longReads: LongReads): Route[
         const { header, certificate, tree } = certified(context);
         if (from > to) throw new ApiError('BadRequest', `parameter "from" is ${from}, expected at most ${to}`, 'from');
         if (to > header.height) throw new ApiError('NotYet', `block ${to} is not final here yet; the head is ${header.height}`);
-        const key = historyKey(scope);
-        // Of this head, which is not the last one any more when all is gathered.
-        const proved = { value: store.get(key) ?? null, proof: tree.prove(key), header, certificate };
-        return { ...(await longReads.gather(answer(scope, from, to, header.height), socket)), ...proved };
+        // Of this head, which is not the last one any more when all is gathered. A mark never changes.
+        const record = store.get(historyKey(scope));
+        const gathered = await longReads.gather(answer(scope, from, to, header.height), socket);
+        const key = gathered.mark === undefined ? historyKey(scope) : historyMarkKey(scope, gathered.mark);
+        return { ...gathered, value: (gathered.mark === undefined ? record : store.get(key)) ?? null, proof: tree.prove(key), header, certificate };
       },
     },
   ];
