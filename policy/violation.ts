@@ -4,8 +4,8 @@ import type { Violation } from './types.js';
 
 const regulationOf = (clause: Pick<Clause, 'regulation' | 'article'>): string => [clause.regulation, clause.article].filter(Boolean).join(' ');
 
-export function violationOf(of: Pick<Violation, 'kind' | 'name' | 'rule' | 'message' | 'action'>, clause: Clause, defaultCure: string): Violation {
-  return { ...of, clause: clause.text, regulation: regulationOf(clause), cure: clause.cure ?? defaultCure };
+export function violationOf({ kind, name, rule, message, action }: Pick<Violation, 'kind' | 'name' | 'rule' | 'message' | 'action'>, clause: Clause, defaultCure: string): Violation {
+  return { kind, name, rule, message, action, clause: clause.text, regulation: regulationOf(clause), cure: clause.cure ?? defaultCure };
 }
 
 /** What refuses before any policy is asked: `code` in CamelCase. */

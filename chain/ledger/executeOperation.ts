@@ -48,7 +48,7 @@ function settle(
     mustHaveRole(account, kind.roles, body.type);
     mustAfford(fork.read<AccountRecord>(stateKeys.account(body.sender))!, kind.fee?.(block.parameters) ?? 0);
     mustBeRecent(fork, block, body);
-    const effect = withChangedMembers(kind.execute({ ...operation, state: fork }), object, { state, fork }, block);
+    const effect = withChangedMembers(kind.execute({ state: fork, ...operation }), object, { state, fork }, block);
     if (protocolAt(state, block.height) >= 2) fork.mustBeWritable();
     state.adopt(fork);
     return { effect };

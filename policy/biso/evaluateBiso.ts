@@ -71,6 +71,9 @@ function ask({ rule: { requirement }, expression }: CompiledBisoRule, { facts, d
   return expression ? askExpression(expression, input) : PASS;
 }
 
+/** Written out: for each `{ ...some, more }` Node.js 20 makes a new hidden class, which takes longer than a rule does. */
+const evaluationOf = ({ policy, rule }: CompiledBisoRule, { outcome, reason }: Answer): RuleEvaluation => ({ kind: 'BisoPolicy', name: policy.name, rule: rule.name, outcome, reason });
+
 export function evaluateBiso(question: Question): BisoFinding {
   const { policies, facts, data, node, agreements, excepting, bounds } = question;
   const input: ExpressionInput = { facts, node, agreements, flow: null, bounds };
@@ -79,21 +82,20 @@ export function evaluateBiso(question: Question): BisoFinding {
   for (const compiled of policies.bisoRulesFor(facts, data)) {
     if (!matches(compiled, question)) continue;
     const { policy, rule } = compiled;
-    const of = { kind: 'BisoPolicy' as const, name: policy.name, rule: rule.name };
-    const excepted = excepting.from({ ...of, approval: policy.spec.exceptionApproval });
+    const excepted = excepting.from({ kind: 'BisoPolicy', name: policy.name, rule: rule.name, approval: policy.spec.exceptionApproval });
     if (excepted) {
-      finding.evaluated.push({ ...of, outcome: 'pass', reason: `excepted by PolicyException ${excepted.name}` });
+      finding.evaluated.push(evaluationOf(compiled, { outcome: 'pass', reason: `excepted by PolicyException ${excepted.name}` }));
       continue;
     }
     const left = policy.spec.violationAction === 'audit' ? finding.allowedRegions : narrow(finding.allowedRegions, rule.requirement.regions);
     if (left?.length !== finding.allowedRegions?.length) finding.narrowing.push(compiled);
     finding.allowedRegions = left;
     const answer = ask(compiled, question, input);
-    finding.evaluated.push({ ...of, outcome: answer.outcome, reason: answer.reason });
+    finding.evaluated.push(evaluationOf(compiled, answer));
     if (answer.outcome === 'pass') continue;
     // An audit that cannot be made refuses too: nobody knows what it would have found.
     const action = answer.outcome === 'error' ? 'reject_workload' : policy.spec.violationAction;
-    const violation = violationOf({ ...of, message: answer.reason, action }, rule.clause, `change the request so that ${policy.name} holds`);
+    const violation = violationOf({ kind: 'BisoPolicy', name: policy.name, rule: rule.name, message: answer.reason, action }, rule.clause, `change the request so that ${policy.name} holds`);
     (answer.where ? finding.violations : others).push(violation);
   }
   finding.violations.push(...others);

@@ -133,7 +133,7 @@ function decidePair(question: Question, pair: Pair): FlowFinding {
   const { policies, facts, data, ends, excepting } = question;
   const found: FlowFinding[] = [];
   let nearly = '';
-  for (const compiled of policies.trafficRulesFor(facts, data, { ...pair, end: ends.other })) {
+  for (const compiled of policies.trafficRulesFor(facts, data, { end: ends.other, ...pair })) {
     const matching = match(compiled, question, pair);
     nearly ||= nearlyBy(question, compiled.rule, matching);
     if (!matching.matches) continue;

@@ -31,7 +31,9 @@ function liveConditionsHold({ rule: { spec } }: CompiledTrafficRule, live: LiveF
 
 /** In expressions, what was not measured is as unfavourable as can be. */
 const flowFactsOf = (flow: Pick<FlowFacts, 'sourceRegion' | 'destinationRegion' | 'destinationClassification'>, live: LiveFacts): FlowFacts => ({
-  ...flow,
+  sourceRegion: flow.sourceRegion,
+  destinationRegion: flow.destinationRegion,
+  destinationClassification: flow.destinationClassification,
   encrypted: live.encrypted ?? false,
   requestsPerSecond: live.requestsPerSecond ?? Number.MAX_SAFE_INTEGER,
   bytesPerSecond: live.bytesPerSecond ?? Number.MAX_SAFE_INTEGER,
