@@ -114,6 +114,8 @@ function verdictOf(set: PolicySet, facts: AdmissionFacts, findings: Findings, { 
   const all = [...facts.guards, ...findings.violations, ...nowhere(set, findings)];
   const refusing = all.filter(({ action }) => action !== 'audit');
   const audited = all.filter(({ action }) => action === 'audit');
+  // Whoever asks names the agreements, and could fill the list with some that there are not.
+  const agreementsLast = audited.toSorted((a, b) => Number(a.kind === 'Agreement') - Number(b.kind === 'Agreement'));
   const decision = refusing.length > 0 ? 'refuse' : 'allow';
   const light = decision === 'refuse' ? 'Red' : worst(findings.flows);
   const obligations = decision === 'refuse' ? [] : findings.flows.flatMap((flow) => flow.obligations);
@@ -124,7 +126,7 @@ function verdictOf(set: PolicySet, facts: AdmissionFacts, findings: Findings, { 
     policyHeight: set.policyHeight,
     legal,
     // Until version 2, what refuses could be missing in the list, behind what is only warned of, and nobody saw what to do about a running pod.
-    violations: (protocolOf(set) >= 2 ? [...refusing, ...audited] : all).slice(0, whole ? undefined : MAX_LISTED),
+    violations: (protocolOf(set) >= 2 ? [...refusing, ...agreementsLast] : all).slice(0, whole ? undefined : MAX_LISTED),
     warnings: [
       ...audited.slice(0, MAX_LISTED).map((violation) => `audit: ${describeViolation(violation)}`),
       ...obligations.map(({ type, parameters, rule }) => `Yellow, rule ${rule}: ${type} ${Object.entries(parameters).map(([key, value]) => `${key}=${value}`).join(' ')}`.trim()),

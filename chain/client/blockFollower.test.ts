@@ -32,6 +32,14 @@ describe('blocks', () => {
   };
   const heightsUpTo = (last: number, from = 1) => Array.from({ length: last - from + 1 }, (_, i) => from + i);
 
+  it('end at a first one that was dropped, also while a validator is down', async () => {
+    for (let i = 0; i < 6; i++) network.chain.commit();
+    const client = await network.startedClient();
+    for (const validator of network.validators) validator.keptFrom = 4;
+    await network.validators[0]!.stop();
+    expect(await new Promise((resolve) => client.onBlock(resolve, 2, resolve))).toMatchObject({ code: 'Pruned' });
+  });
+
   it('come in order, from the next one or from a past height, once each', async () => {
     for (let i = 0; i < 6; i++) network.chain.commit({}, [network.chain.transaction('workload.put', { i })]);
     const client = await network.startedClient();

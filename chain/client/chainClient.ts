@@ -231,7 +231,8 @@ class VerifyingChainClient implements ChainClient, Courier {
           if (!wanted.aborted) listener(block);
           height += 1;
         } catch (error) {
-          if (onPruned && isPruned(error) && error.details.isUnanimous) return onPruned(error);
+          // Who gave the block before may be an archive that is away for a moment.
+          if (onPruned && isPruned(error) && (height === fromHeight || error.details.isUnanimous)) return onPruned(error);
           this.#logger.warn('a past block could not be read', { code: (error as ChainError).code, height, fault: (error as Error).message });
           await sleep(10 * this.#timing.retryMs);
         }

@@ -76,7 +76,7 @@ export interface ChainClient {
   policySet(): PolicySet;
   /** Each new policy set, once `policySet` returns it: it is read after the block that made it. Returns the unsubscribe function. */
   onPolicySet(listener: (set: PolicySet) => void): () => void;
-  /** Finalised, verified blocks in order, from the next one on (or from a height). A past one that was dropped is asked for again and again, or ends them by `onPruned` once all endpoints say so. Returns the unsubscribe function. */
+  /** Finalised, verified blocks in order, from the next one on (or from a height). A past one that was dropped is asked for again and again, or ends them by `onPruned`: after the first, only once all endpoints say so. Returns the unsubscribe function. */
   onBlock(listener: (block: FinalisedBlock) => void, fromHeight?: number, onPruned?: (error: Error) => void): () => void;
   receipt(receiptId: string): Promise<ReceiptBundle>;
   /** All receipts of a scope (receipts/history.ts) in a range of final heights, oldest first, proved to be all. */

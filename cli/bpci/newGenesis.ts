@@ -14,8 +14,8 @@ const VALIDATOR_ACCOUNT = { roles: ['validator' as const], balance: 1_000 * BPI,
 const ECONOMICS: Genesis['economics'] = { minimumStake: 500 * BPI, schedulingFee: 1_000, receiptFee: 1, consensusFee: 10 };
 /** In the supply from the beginning: what rewards are paid from when fees do not suffice, and the insurance fund of 10.2. */
 const ECONOMY = { rewardPool: 1_000_000 * BPI, insuranceFund: 100_000 * BPI, parameters: {} };
-/** The most there may be: the usual two days for a ballot would pass within one slow block of a trial network. Both periods end with the last ballot. */
-const TRIAL_PARAMETERS = { commitMs: 30 * DAY_MS, revealMs: 30 * DAY_MS };
+/** The usual days would pass within a few slow blocks of a trial network. Those of ballots are the most there may be, and end with the last ballot. */
+const TRIAL_PARAMETERS = { commitMs: 30 * DAY_MS, revealMs: 30 * DAY_MS, votingMs: 21 * DAY_MS };
 const BASE_TIMEOUT_MS = 1_000;
 const MAX_TIMEOUT_MS = 2_000;
 const MAX_BLOCK_BYTES = 2 * 1024 * 1024;

@@ -16,7 +16,7 @@ import { allPorts, createNetwork, DEFAULT_ACCOUNTS, genesisFile, homeOf, movePor
 const MAINNET_CHAIN_ID = 'bpci-mainnet';
 const LOCAL_CHAIN_ID = 'bpci-local';
 const TRIAL_CHAIN_ID = `${TRIAL_PREFIX}local`;
-/** A day of the agreement's waiting periods: a vote of seven days is over in seven seconds. */
+/** A day of the agreement's waiting periods: a timelock of three days is over in three seconds. */
 const TRIAL_DAY_MS = 1_000;
 const PROGRAM = fileURLToPath(new URL('../bpci.js', import.meta.url));
 

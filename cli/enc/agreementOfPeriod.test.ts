@@ -15,7 +15,7 @@ const records: Record<string, unknown> = { ...deployed(10, '1.0', 'Terminated'),
 const receipts = ([[10, 'Deployed'], [20, 'Terminated'], [30, 'Deployed']] as const).map(([blockHeight, code]) => ({ predicate: { blockHeight, timestamp: blockHeight, outcome: 'applied', code } }));
 const history = vi.fn(({ to }: { to: number }) => Promise.resolve({ statements: receipts.filter(({ predicate }) => predicate.blockHeight <= to) }));
 const client = { history, policySet: () => ({ agreements: [{ name: 'deal', hash: present, state: 'InForce' }] }), getState: (key: string) => Promise.resolve({ value: records[key] }) };
-const of = (from: number, to: number) => agreementOfPeriod(client as unknown as Parameters<typeof agreementOfPeriod>[0], 'deal', { from, to });
+const of = (from: number, to: number, times = { from: 0, end: Infinity }) => agreementOfPeriod(client as unknown as Parameters<typeof agreementOfPeriod>[0], 'deal', { from, to, times });
 
 it.each([
   [1, 15, former, 'Terminated'],
@@ -37,4 +37,11 @@ it.each([
   [20, 30, /2 agreements/],
 ])('is none of the blocks %i to %i', async (from, to, message) => {
   await expect(of(from, to)).rejects.toThrow(message);
+});
+
+it('is none before it is valid, nor after', async () => {
+  const [begins, ends] = [agreementSpec().terms.validFrom, agreementSpec().terms.validUntil].map(Date.parse) as [number, number];
+  await expect(of(31, 40, { from: 0, end: begins })).rejects.toThrow(/it is valid from .* and so at no time of the period/);
+  await expect(of(31, 40, { from: ends, end: Infinity })).rejects.toThrow(/at no time of the period/);
+  expect((await of(31, 40, { from: 0, end: begins + 1 })).hash).toBe(present);
 });

@@ -10,10 +10,12 @@ import { CliError } from '../bpci/cliError.js';
 import { timeOf } from '../bpci/table.js';
 
 type Client = Pick<ChainClient, 'policySet' | 'getState' | 'history'>;
-/** Heights, both within it. */
 interface Period {
+  /** Heights, both within it. */
   from: number;
   to: number;
+  /** In ms; the end is not within it. */
+  times: { from: number; end: number };
 }
 
 /** Codes of the receipts with which an agreement begins or ends; the court's are those that name it. */
@@ -30,6 +32,8 @@ export async function agreementOfPeriod(client: Client, name: string, period: Pe
   const member = height && (await read<PolicySetRecord>(stateKeys.policySet(height))).members.find((one) => one.kind === 'Agreement' && one.name === name);
   if (!member) throw new CliError(`--agreement ${name}: no agreement of this name was in force in the period; kubectl enc status lists the present ones`, 1);
   const spec = await read<AgreementSpec>(stateKeys.object(member.hash));
+  const { validFrom, validUntil } = spec.terms;
+  if (Date.parse(validFrom) >= period.times.end || Date.parse(validUntil) <= period.times.from) throw new CliError(`--agreement ${name}: it is valid from ${validFrom} until ${validUntil}, and so at no time of the period`, 1);
   const hash = agreementHash(spec);
   const { state } = await read<AgreementRecord>(stateKeys.agreement(hash));
   return { name, hash, state, requiredPolicies: [...spec.terms.requiredPolicies], regulations: [...spec.terms.regulations] };

@@ -99,7 +99,7 @@ async function writeReport(chain: OpenChain, { in: namespace, agreement, from = 
   const receipts = statements.map(({ predicate }) => predicate).filter(({ timestamp }) => timestamp >= from && timestamp < end);
   // A period that was left open begins with its first receipt.
   const period = from > 0 ? blocks : { ...blocks, from: receipts[0]?.blockHeight ?? blocks.to };
-  const terms = agreement === undefined ? undefined : await agreementOfPeriod(client, agreement, period);
+  const terms = agreement === undefined ? undefined : await agreementOfPeriod(client, agreement, { ...period, times: { from, end } });
   const findings = complianceFindings(receipts, terms);
   const proof = history.parts.at(-1)!.header;
   const header: ReportHeader = {

@@ -240,7 +240,7 @@ describe('the story goes on while', () => {
   ])('%s', (_name, pauseMs, victims) => withStory(stack, async (story) => {
     const stop = killInTurn(victims(), pauseMs);
     try {
-      // An appeal has fourteen seconds here, a vote seven: what came too late is told again.
+      // An appeal has fourteen seconds here, a vote 21: what came too late is told again.
       const told = await runStory({ ...story, access: kubectlAccess(patient(story.kubectl), story.namespace) }, (number, fact) => console.log(tell(number, fact)), { attempts: 4 });
       expect(await stop()).toBeGreaterThan(0);
       expect(told.filter(({ holds }) => !holds)).toEqual([]);

@@ -52,12 +52,13 @@ export class Arbitrators {
     await Promise.all(missing.map((key) => this.#send(key, 'arbitrator.register', { categories: ['Security'], conflicts: [] })));
   }
 
-  /** Until the case is decided: each member of its panel gives its ballot, once. */
-  async sitOn(caseId: string, upheld: boolean, timeoutMs: number): Promise<CaseRecord> {
+  /** Until the case is decided: each member of its panel gives its ballot, once. `isOpen` is told when the chain has the case. */
+  async sitOn(caseId: string, upheld: boolean, timeoutMs: number, isOpen?: () => void): Promise<CaseRecord> {
     const given = new Set<string>();
     const begun = Date.now();
     for (const deadline = begun + timeoutMs; Date.now() < deadline; await new Promise((resolve) => setTimeout(resolve, LOOK_MS))) {
       const { value } = await this.reader.getState<CaseRecord>(stateKeys.case(caseId));
+      if (value) isOpen?.();
       if (value?.state === 'Decided' || value?.state === 'Closed') return value;
       if (value) await this.#answer(value, upheld, given);
       else if (Date.now() > begun + OPEN_WITHIN_MS) throw new Error(`case ${caseId} was not opened within ${OPEN_WITHIN_MS / 1_000} s`);

@@ -45,6 +45,8 @@ interface VerdictDetails {
   leftOut?: string;
   /** Of what was let in since protocol version 2. */
   agreements?: string[];
+  /** All pods that a placement placed together. */
+  group?: unknown[];
 }
 
 const POLICY_KINDS = new Set(['BisoPolicy', 'TrafficRule', 'Agreement', 'EncCluster']);
@@ -65,9 +67,11 @@ const ADMITTED = ['Admitted', 'AlreadyAdmitted'];
 const asksForPod = (predicate: ReceiptPredicate) => isVerdict(predicate) && predicate.object?.kind === 'Pod' && (detailsOf(predicate).operation === 'CREATE' || ADMITTED.includes(predicate.code));
 /** Let through, and not all that it is against is in its receipt: that can be any policy. */
 function isUntold(predicate: ReceiptPredicate): boolean {
-  const { violations, violationsLeftOut, leftOut } = detailsOf(predicate);
+  const { violations, violationsLeftOut, leftOut, agreements } = detailsOf(predicate);
   if (isPlacement(predicate)) return (violationsLeftOut ?? leftOut) !== undefined;
-  return isDecision(predicate) && predicate.outcome === 'allowed' && (violations === undefined || violationsLeftOut !== undefined);
+  // Since protocol version 2 agreements are listed last, and they do not count against what was let in.
+  const hasAllPolicies = violationsLeftOut === undefined || (agreements !== undefined && violations?.at(-1)?.kind === 'Agreement');
+  return isDecision(predicate) && predicate.outcome === 'allowed' && (violations === undefined || !hasAllPolicies);
 }
 const count = (some: readonly unknown[], one: string, many = `${one}s`) => `${some.length} ${some.length === 1 ? one : many}`;
 /** A move leaves two receipts. */
@@ -115,7 +119,7 @@ function placement(predicates: readonly ReceiptPredicate[]): Finding {
     id: 'certified-placement',
     title: 'Every pod was bound to the node that the validators computed for it, and to no other',
     state: past.length === 0 ? 'satisfied' : 'not-satisfied',
-    reason: `${count(placed, 'placement')}, ${bindings.length - refused.length} bindings let through, ${refused.length} refused for want of a certified placement${found}`,
+    reason: `${count(placed.flatMap((predicate) => detailsOf(predicate).group ?? [predicate]), 'placement')}, ${bindings.length - refused.length} bindings let through, ${refused.length} refused for want of a certified placement${found}`,
     regulations: [],
     evidence: inOrder([...placed, ...bindings, ...past]),
   };
@@ -160,7 +164,7 @@ const excepted = (predicates: readonly ReceiptPredicate[]) => predicates.filter(
 
 const TITLES = new Map([
   [WITHOUT_RULE, 'Where no TrafficRule matched, Confidential and Restricted data stayed in its region, and all data with those who are cleared for it'],
-  [OF_CLUSTER, 'Pods had the attested nodes and the agreements that their EncCluster demands'],
+  [OF_CLUSTER, 'Pods ran only on the attested nodes and were let in only with the agreements that their EncCluster demands'],
 ]);
 
 /** By policy, rule or agreement: those that a verdict named, those that acted on what ran, those that the agreement requires. */
@@ -215,7 +219,7 @@ function exceptions(predicates: readonly ReceiptPredicate[]): Finding[] {
   return [
     {
       id: 'exceptions',
-      title: 'Pods were let past a policy only by an exception that its approvers signed',
+      title: 'Pods and flows were let past a policy only by an exception that its approvers signed',
       state: 'satisfied',
       reason: `${counts.join(' and ')} rested on ${named.join(', ')}`,
       regulations: [],

@@ -134,3 +134,8 @@ it('counts a pod once, though its move leaves two receipts', () => {
   const [begun, ended, other] = ['a', 'a', 'b'].map((uid, index) => ({ ...moved, index, object: { kind: 'Pod', namespace: 'shop', name: 'cart-0', uid } }));
   expect(complianceFindings([begun!, ended!, other!]).at(-1)).toMatchObject({ reason: expect.stringMatching(/^2 running pods were found/) as string, evidence: { length: 3 } });
 });
+
+it('counts each pod of a group as a placement', () => {
+  const group = { ...placed, details: { node: 'eu-1', group: [{ podUid: 'a' }, { podUid: 'b' }] } };
+  expect(complianceFindings([placed, group]).find(({ id }) => id === 'certified-placement')!.reason).toMatch(/^3 placements/);
+});

@@ -83,7 +83,7 @@ export class FakeValidator {
     const fault = this.fault(url.pathname);
     if (fault) return fail(fault, response);
     try {
-      if (url.searchParams.has('from') && Number(url.searchParams.get('from')) < this.keptFrom) throw new Gone('no longer on this node');
+      if (Number(url.searchParams.get('from') ?? /^\/v1\/blocks\/(\d+)$/.exec(url.pathname)?.[1]) < this.keptFrom) throw new Gone('no longer on this node');
       if (url.pathname === '/v1/events') this.prefer = request.headers.prefer;
       if (url.pathname === '/v1/events') return this.#stream(Number(url.searchParams.get('from')), response);
       const answer = this.#answer(url, Buffer.concat(chunks).toString());

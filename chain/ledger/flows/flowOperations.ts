@@ -5,6 +5,7 @@ import type { Payloads } from '../../types.js';
 import { contextIn, mustBeTimely, mustEqual, setOf, type VerdictContext } from '../admission/verdictRules.js';
 import { verdictDetails } from '../admission/verdictDetails.js';
 import type { Effect, Operation, OperationTable } from '../operation.js';
+import { protocolAt } from '../protocol/protocol.js';
 
 /** Throws Refusal 'StaleVerdict', 'UnknownPolicyHeight', 'StalePolicyHeight' or 'VerdictMismatch'. */
 export function mustBeReproducibleFlow({ reader, policy, span }: VerdictContext, { request, verdict }: Payloads['flow.decision']): void {
@@ -20,7 +21,7 @@ function record({ payload, state, block }: Operation<'flow.decision'>): Effect {
   const details = { ...verdictDetails(asked, verdict), flow: { ...data, from: source.region, to: destination.region, live } };
   return verdict.decision === 'refuse'
     ? { outcome: 'refused', code: 'RefusedByPolicy', reason: verdict.message, details }
-    : { outcome: 'allowed', code: verdict.light, reason: verdict.message, details };
+    : { outcome: 'allowed', code: verdict.light, reason: verdict.message, details: protocolAt(state, block.height) >= 2 ? { ...details, agreements: verdict.legal.agreements } : details };
 }
 
 export const flowOperations: OperationTable<'flow.decision'> = {

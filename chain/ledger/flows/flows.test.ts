@@ -1,10 +1,13 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { evaluateFlow, type FlowRequest } from '../../../policy/trafficLight/evaluateFlow.js';
+import { complianceFindings } from '../../../receipts/report/findings.js';
+import { predicateIn } from '../../../receipts/predicateIn.js';
 import type { Payloads, PolicySetPointer } from '../../types.js';
 import { stateKeys } from '../../types.js';
 import { policySetAt } from '../policySet/policySet.js';
-import { clusterPut, flowRequest, rulePut } from '../testing/samplePayloads.js';
+import { agreementDeploy, agreementSpec, clusterPut, flowRequest, policyPut, rulePut, uidOf } from '../testing/samplePayloads.js';
 import { TestChain } from '../testing/testChain.js';
+import { testGenesis } from '../testing/testGenesis.js';
 
 let chain: TestChain;
 beforeEach(() => {
@@ -49,4 +52,18 @@ describe('flow.decision', () => {
     expect(() => record(decided(), 'operator')).not.toThrow();
     expect(record(decided(), 'operator')).toMatchObject({ outcome: 'refused', code: 'NotPermitted' });
   });
+});
+
+it('a flow that names many agreements which there are not counts against the policies that it is against, and no other', () => {
+  chain = new TestChain(testGenesis({ protocol: 2 }));
+  chain.run('operator', 'cluster.put', clusterPut());
+  const [name, { spec, ...policy }] = ['warning', policyPut()];
+  chain.run('operator', 'policy.put', policyPut());
+  chain.run('operator', 'agreement.deploy', agreementDeploy());
+  chain.run('operator', 'policy.put', { ...policy, name, uid: uidOf(name), spec: { ...spec, violationAction: 'audit', rules: [{ ...spec.rules[0]!, match: {}, requirement: { expression: 'false' } }] } });
+  const { data, source } = flowRequest();
+  const agreements = ['payments', ...Array.from({ length: 17 }, (_, i) => `none-${i}`)];
+  expect(record(decided({ destination: source, data: { ...data, classification: agreementSpec().terms.classifications[0]!, agreements } }))).toMatchObject({ outcome: 'allowed', details: { violationsLeftOut: 2 } });
+  const findings = complianceFindings(chain.blocks.at(-1)!.statements.map(predicateIn), { name: 'payments', requiredPolicies: [name, 'other'] });
+  expect([name, 'other'].map((one) => findings.find(({ id }) => id === `policy-${one}`)!.state)).toEqual(['not-satisfied', 'satisfied']);
 });

@@ -24,6 +24,9 @@ export function mustHaveReceipt(store: Kept, leaf: number): void {
   if (leaf < store.receiptsFrom) throw pruned(store, `receipt ${leaf} of the log is`);
 }
 
+/** The first block that a node has receipts of, as `pruned` and `keptFrom` tell it; Infinity for any other text. */
+export const firstKeptIn = (message: string): number => Number(/ from block (\d+) on\b/.exec(message)?.[1] ?? Infinity);
+
 /** For an id that nothing is known of. */
 export function keptFrom({ headersFrom }: Pick<Kept, 'headersFrom'>): string {
   return headersFrom === 0 ? '' : `; this node knows those from block ${headersFrom + 1} on, ask an archive node for earlier ones`;

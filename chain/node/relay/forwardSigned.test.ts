@@ -5,6 +5,7 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { HeldBytes } from '../../../api/heldBytes.js';
 import { EndpointPool } from '../../client/endpointPool.js';
 import { DEFAULT_TIMING } from '../../client/timing.js';
+import { keptFrom, pruned } from '../api/pruned.js';
 import { forwardSigned } from './forwardSigned.js';
 
 const [KEPT, OTHER] = ['aa', 'bb'].map((byte) => byte.repeat(32));
@@ -15,6 +16,7 @@ const through = (pool: object, timeoutMs = 1_000) => ({
   reaches: (size: number) => Promise.resolve(size <= 400),
   has: (id: string) => id === KEPT,
   hasBefore: (height: number) => height > 10,
+  hasAllBefore: () => false,
 });
 
 it.each<[string, string, number | 'silent', string, 'own' | number]>([
@@ -36,11 +38,19 @@ it.each<[string, string, number | 'silent', string, 'own' | number]>([
   expect(await answered).toBe(by);
 });
 
-it('with all blocks, says itself that there is no receipt of which validators cannot tell', async () => {
-  const ordered = () => [{ transport: { text: () => Promise.resolve({ status: 410, type: 'application/json', body: '{}' }) } }];
-  const own = vi.fn();
-  forwardSigned({ ...through({ ordered }), hasBefore: () => true }, own, new HeldBytes())({ method: 'GET', url: `/v1/receipts/${OTHER}`, headers: {} } as IncomingMessage, {} as ServerResponse);
-  await vi.waitFor(() => expect(own).toHaveBeenCalledOnce());
+it.each<[string, 'own' | number]>([
+  [`there is no receipt${keptFrom({ headersFrom: 99 })}`, 'own'],
+  [`there is no receipt${keptFrom({ headersFrom: 100 })}`, 410],
+  [pruned({ bodiesFrom: 100 }, 'block 7 is').message, 'own'],
+  [pruned({ bodiesFrom: 101 }, 'block 100 is').message, 410],
+  ['gone', 410],
+])('with the first 99 blocks, to a validator that says "%s" of a receipt that it lacks too: %s', async (message, by) => {
+  const ordered = () => [{ transport: { text: () => Promise.resolve({ status: 410, type: 'application/json', body: JSON.stringify({ error: { message } }) }) } }];
+  const answered = new Promise((resolve) => {
+    const forward = forwardSigned({ ...through({ ordered }), hasAllBefore: (height) => height <= 100 }, () => resolve('own'), { add: vi.fn() } as unknown as HeldBytes);
+    forward({ method: 'GET', url: `/v1/receipts/${OTHER}`, headers: {} } as IncomingMessage, { writeHead: resolve, end: vi.fn() } as unknown as ServerResponse);
+  });
+  expect(await answered).toBe(by);
 });
 
 it.each([

@@ -6,6 +6,7 @@ import { settlesWithin } from '../../../api/settlesWithin.js';
 import type { Endpoint, EndpointPool } from '../../client/endpointPool.js';
 import { GONE } from '../../client/transport.js';
 import { ApiError } from '../api/apiError.js';
+import { firstKeptIn } from '../api/pruned.js';
 import { UNCONFIRMED } from '../api/receiptRoutes.js';
 
 /** No dot, percent sign or backslash in the path: "receipts/../blocks" would be asked as another. */
@@ -35,6 +36,8 @@ export interface Forwarding {
   has: (receiptId: string) => boolean;
   /** Whether it has the newest receipts, and some from before this height. */
   hasBefore: (height: number) => boolean;
+  /** Whether it has every block before this height. */
+  hasAllBefore: (height: number) => boolean;
 }
 
 /** Everything else goes to `own`. */
@@ -59,11 +62,11 @@ export function forwardSigned(forwarding: Forwarding, own: RequestListener, held
 }
 
 /** Why the relay answers itself, if it does: it knows of older receipts than the validators, or they give none while the caller still waits. */
-async function whyOwn({ has, hasBefore, timeoutMs }: Forwarding, path: string, asked: Promise<Answer>): Promise<'older' | 'unanswered' | undefined> {
+async function whyOwn({ has, hasBefore, hasAllBefore, timeoutMs }: Forwarding, path: string, asked: Promise<Answer>): Promise<'older' | 'unanswered' | undefined> {
   const id = ONE_RECEIPT.exec(path)?.[1];
   if (id === undefined && !path.startsWith(SEARCH)) return undefined;
-  // With all blocks, it knows that there is none.
-  if (id !== undefined && !has(id)) return (await asked).status === GONE && hasBefore(2) ? 'older' : undefined;
+  // With all blocks that the validator lacks, it knows that there is none.
+  if (id !== undefined && !has(id)) return asked.then(({ status, body }) => (status === GONE && hasAllBefore(firstKeptIn(body)) ? 'older' : undefined));
   if (!(await settlesWithin(asked, (2 * timeoutMs) / 3))) return 'unanswered';
   const { status, body } = await asked;
   if (status !== 200) return 'unanswered';

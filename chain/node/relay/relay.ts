@@ -374,6 +374,7 @@ export class Relay {
       reaches: (size) => this.#reaches(() => this.#chain.header.logSize >= size),
       has: (id) => (store.place(id)?.height ?? -1) >= store.bodiesFrom,
       hasBefore: (height) => store.bodiesFrom < height && !this.status().syncing,
+      hasAllBefore: (height) => store.bodiesFrom <= 1 && this.#chain.height >= height - 1,
     };
   }
 

@@ -274,6 +274,18 @@ describe('a snapshot', () => {
     expect(told, 'nor as soon as two are').toEqual([]);
   });
 
+  it('is not asked for on the first word of one peer, an hour after two were ahead for a minute', async () => {
+    const sources = [silent, silent];
+    const { catchUp, told } = catchingUp(sources, () => 1, false, undefined, 50);
+    for (let second = 0; second <= 60; second++, vi.advanceTimersByTime(1_000)) catchUp.learned(HEIGHT);
+    await vi.waitFor(() => expect(told).toHaveLength(1));
+    vi.advanceTimersByTime(3_600_000);
+    sources.pop();
+    catchUp.learned(HEIGHT);
+    await sleep(100);
+    expect(told).toHaveLength(1);
+  });
+
   it.each([
     [300, 'one peer alone is a little ahead: the set may have shrunk', () => 1],
     [60, 'two are, though one is not believed now and then', (second: number) => 2 - (second % 2)],

@@ -140,7 +140,8 @@ export class SnapshotCatchUp {
   /** Any snapshot above its own height is of use then, however near. */
   get #isStuck(): boolean {
     const lasted = ({ height, since, until }: Stood): number => (height === this.hooks.height() ? until - since : 0);
-    return lasted(this.#surelyStood) >= STUCK_MS || lasted(this.#stood) >= UNSURE_MS;
+    const isStillSure = this.#stood.until - this.#surelyStood.until < UNHEARD_MS;
+    return (isStillSure && lasted(this.#surelyStood) >= STUCK_MS) || lasted(this.#stood) >= UNSURE_MS;
   }
 
   /** A whole snapshot, or why there is none. */

@@ -32,7 +32,7 @@ function doubleVote({ chainId, validatorSet }: LocalStory, keyFile: string, heig
   return { first: vote(), second: vote() };
 }
 
-/** `filed`: the cluster has the Dispute. */
+/** `filed`: the chain has the case. */
 export async function slashIsReversed(story: LocalStory, filed: () => void): Promise<Fact> {
   const { layout, client, genesis, access } = story;
   const validator = story.validatorSet.validators.at(-1)!;
@@ -57,10 +57,9 @@ export async function slashIsReversed(story: LocalStory, filed: () => void): Pro
   dispute.spec.subject = `slash/${slash}`;
   const signed = await signObject(story, dispute, [['dispute', 'sign', '--key', keyFile]]);
   await accepted(access.apply(signed));
-  filed();
   // Its id follows from what was signed: ballots are due within seconds, however late the object's status tells of the case.
   const caseId = caseIdOf(genesis.chainId, signed.spec)!;
-  await arbitrators.sitOn(caseId, true, TIMEOUT_MS);
+  await arbitrators.sitOn(caseId, true, TIMEOUT_MS, filed);
   const closed = await waitForResource(access, ['Dispute', NAME], ({ status }) => status?.state === 'Closed', TIMEOUT_MS);
   const receipt = await story.certified(receiptOf(closed));
   const ended = await read<SlashRecord>(`slash/${slash}`, receipt.height);

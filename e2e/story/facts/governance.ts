@@ -60,7 +60,7 @@ export async function parameterChangesAfterItsTimelock(story: LocalStory): Promi
     command: `kubectl enc proposal sign examples/80-storage-fee-proposal.yaml --key bank.key …; kubectl enc proposal vote … approve --key validator.key; kubectl apply -f …`,
     holds: during.every((fee) => fee === before) && after === before + 1 && status.approve! >= status.needed! && waited >= 3,
     verdict: `${status.state}, ${status.approve} of ${story.validatorSet.validators.length} approve, ${status.needed} needed`,
-    reason: `${status.outcome}; the vote ran its seven days and the timelock its three (${waited} s: on this trial network a day is a second), and ${[...new Set([before, ...during])].join(' or ')} µBPI stood until then`,
+    reason: `${status.outcome}; the vote ran its days and the timelock its three (${waited} s: on this trial network a day is a second), and ${[...new Set([before, ...during])].join(' or ')} µBPI stood until then`,
     receipt,
   };
 }
