@@ -23,6 +23,8 @@ const isScant = ({ statements }: ProvedAnswer): boolean => statements.length < 1
 /** An honest validator's is so only for receipts of protocol version 1. */
 const isPadded = ({ later }: ProvedAnswer): boolean => later.length >= MARK_EVERY;
 
+/** Times as long for a part after the first: if it fails, all before it came for nothing. */
+const PATIENCE = 6;
 const MIB = 2 ** 20;
 /** Of all parts as they are saved; half of what a file that is read may have. */
 const MAX_BYTES = 256 * MIB;
@@ -39,7 +41,7 @@ export class HistoryReader {
     const parts: Part[] = [];
     let [bytes, isWary] = [0, false];
     for (let { from } = range; from <= range.to; from = parts.at(-1)!.end + 1) {
-      const question = this.#question({ ...range, from }, timeoutMs);
+      const question = this.#question({ ...range, from }, parts.length === 0 ? timeoutMs : PATIENCE * timeoutMs);
       const part: Part = await (isWary ? this.#longest(question) : this.validators.ask(question));
       bytes += Buffer.byteLength(JSON.stringify(part.answer));
       if (bytes > this.maxBytes) throw this.#tooLong(range, from, part);
@@ -59,10 +61,10 @@ export class HistoryReader {
     return new ChainError('TooLong', `the history of ${scope} in blocks ${from} to ${to} has more than ${this.maxBytes / MIB} MiB; ask for it in pieces: what fits ends before block ${next}${time}`);
   }
 
-  /** Of so many that one is honest, as far as they answer: another could dole a history out block by block, each with the hashes of all that follow. */
+  /** Of so many that one is honest, as far as they answer: another could dole a history out block by block, or pad each part with hashes. */
   async #longest(question: Question<Part>): Promise<Part> {
     const { answers } = await this.validators.askAll(question, ({ length }) => length >= this.validators.enough, 0);
-    return answers.toSorted((a, b) => b.end - a.end)[0] ?? this.validators.ask(question);
+    return answers.toSorted((a, b) => Number(isPadded(a.answer)) - Number(isPadded(b.answer)) || b.end - a.end)[0] ?? this.validators.ask(question);
   }
 
   #question(range: HistoryRange, timeoutMs: number): Question<Part> {

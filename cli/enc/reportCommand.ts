@@ -113,13 +113,24 @@ async function writeReport(chain: OpenChain, { in: namespace, agreement, from = 
     ...(terms ? { agreement: terms } : {}),
   };
   const ids = new Set(findings.flatMap(({ evidence }) => evidence.map(({ receiptId }) => receiptId)));
+  const texts = textsOf(header, findings);
   makeRoom(out, client.chainId, scope, ids);
   mkdirSync(path.join(out, 'receipts'), { recursive: true });
   saveJson(path.join(out, HISTORY_FILE), history);
   await saveReceipts(chain, ids, out);
-  writeFileSync(path.join(out, 'assessment-results.json'), `${JSON.stringify(oscalReport(header, findings), null, 2)}\n`);
-  writeFileSync(path.join(out, 'report.html'), htmlReport(header, findings));
+  writeFileSync(path.join(out, 'assessment-results.json'), texts.oscal);
+  writeFileSync(path.join(out, 'report.html'), texts.html);
   return [...linesOf(findings), '', NOT_SHOWN, basisOf({ ...header, from }), `${ids.size} receipts, ${HISTORY_FILE}, report.html and assessment-results.json (OSCAL) are in ${out}`].join('\n');
+}
+
+/** Each statement lists its receipts, so they can be longer than a string may be. Throws CliError. */
+function textsOf(header: ReportHeader, findings: readonly Finding[]): { oscal: string; html: string } {
+  try {
+    return { oscal: `${JSON.stringify(oscalReport(header, findings), null, 2)}\n`, html: htmlReport(header, findings) };
+  } catch (cause) {
+    if (!(cause instanceof RangeError)) throw cause;
+    throw new CliError(`report: that of ${header.receipts} receipts is too long for one file; ask for the period in pieces, with --from and --to`, 2, { cause });
+  }
 }
 
 /** Its first block is the first that validators have, where the period begins before that. Throws CliError. */

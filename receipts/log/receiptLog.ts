@@ -70,6 +70,12 @@ export class ReceiptLog {
     return this.entryAt(index);
   }
 
+  /** Of an entry, which is not read for it. Throws LogError 'OutOfRange'. */
+  leafHash(index: number): Uint8Array {
+    this.checkRange(index < this.frontier.size, `entry ${index}`);
+    return subtreeHash(this.storage, 0, index);
+  }
+
   /** `treeSize` is that of the header it is proved against. Throws LogError 'OutOfRange'. */
   inclusionProof(leafIndex: number, treeSize = this.frontier.size): InclusionProof {
     this.checkRange(leafIndex >= 0 && leafIndex < treeSize && treeSize <= this.frontier.size, `entry ${leafIndex} of ${treeSize}`);

@@ -40,24 +40,24 @@ afterAll(async () => {
 const certify = vi.fn();
 
 type Heights = { from: number; to: number };
-/** `height` of the head, the counts of the `marks` in its state, and what the client takes. */
-type World = { height?: number; marks?: number[]; maxBytes?: number };
+/** `height` of the head, the counts of the `marks` in its state, one that the liar `skips`, and what the client takes. */
+type World = { height?: number; marks?: number[]; skips?: number; maxBytes?: number };
 
 /** `tamper` is what a validator that lies makes of its answer, `instead` the heights that it answers for. The second that is asked is honest. */
-function reader(tamper: (answer: Record<string, unknown>) => object = (answer) => answer, instead = (asked: Heights) => asked, { height = BLOCKS + SMALL_BLOCKS, marks = [], maxBytes }: World = {}): HistoryReader {
+function reader(tamper: (answer: Record<string, unknown>) => object = (answer) => answer, instead = (asked: Heights) => asked, { height = BLOCKS + SMALL_BLOCKS, marks = [], skips = 0, maxBytes }: World = {}): HistoryReader {
   const records = Array.from(store.history(scope, 1, height), ({ after }) => canonicalJson(after));
   const state = new Map([[historyKey(scope), records.at(-1)!], ...marks.map((count) => [historyMarkKey(scope, count), records[count - 1]!] as const)]);
   const tree = SparseMerkleTree.fromEntries(state);
   const { header, certificate } = store.header(height)!;
   const head = { header: { ...header, stateRoot: tree.rootHex } as BlockHeader, certificate: certificate!, tree };
-  const kept = { get: (key: string) => state.get(key), history: store.history.bind(store), historyBefore: store.historyBefore.bind(store), log: store.log, receiptsFrom: 0, headersFrom: 0 };
-  const [route] = historyRoutes({ store: kept, head: () => head } as unknown as ApiContext, new LongReads());
-  const ask = async <T>({ path: asked, read }: Question<T>, heightsOf = instead): Promise<T> => {
+  const kept = { history: store.history.bind(store), historyBefore: store.historyBefore.bind(store), log: store.log, receiptsFrom: 0, headersFrom: 0 };
+  const routeOf = (skipped: number) => historyRoutes({ store: { ...kept, get: (key: string) => (key === historyMarkKey(scope, skipped) ? undefined : state.get(key)) }, head: () => head } as unknown as ApiContext, new LongReads())[0]!;
+  const ask = async <T>({ path: asked, read }: Question<T>, heightsOf = instead, route = routeOf(skips)): Promise<T> => {
     const query = new URL(asked, 'http://validator').searchParams;
     answers += 1;
-    return read(tamper((await route!.handle({ scope: query.get('scope')!, ...heightsOf({ from: Number(query.get('from')), to: Number(query.get('to')) }) }, {} as never, undefined as never)) as Record<string, unknown>));
+    return read(tamper((await route.handle({ scope: query.get('scope')!, ...heightsOf({ from: Number(query.get('from')), to: Number(query.get('to')) }) }, {} as never, undefined as never)) as Record<string, unknown>));
   };
-  const askAll = async <T>(question: Question<T>) => ({ answers: [await ask(question), await ask(question, (asked) => asked)] });
+  const askAll = async <T>(question: Question<T>) => ({ answers: [await ask(question), await ask(question, (asked) => asked, routeOf(0))] });
   return new HistoryReader({ ask, askAll } as unknown as Validators, { chainId: 'test-chain', sets: { steps: [] }, started: true, head: head.header, certify } as unknown as HeaderChain, maxBytes);
 }
 
@@ -136,5 +136,10 @@ describe('with many receipts after it', () => {
       return answers;
     };
     expect([await asked(both), await asked([])]).toEqual([2, 3]);
+  });
+
+  it('is padded in its first part at most', async () => {
+    const { saved } = await reader(undefined, undefined, { height, marks: both, skips: MARK_EVERY }).read({ scope, from: 1, to: BLOCKS }, 1_000);
+    expect(saved.parts.map(({ mark }) => mark)).toEqual([2 * MARK_EVERY, MARK_EVERY]);
   });
 });

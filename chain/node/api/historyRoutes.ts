@@ -1,7 +1,6 @@
 // GET /v1/history: all receipts of an object, a namespace or an account in a range of heights, with what shows that none is left out.
 import { fromUtf8, toHex } from '../../../crypto/encoding.js';
 import { EMPTY_HISTORY, historyKey, historyMarkKey, isMarked } from '../../../receipts/history.js';
-import { leafHash } from '../../../receipts/merkle/treeHash.js';
 import { MAX_HISTORY_LATER, MAX_HISTORY_STATEMENTS, type HistoryAnswer } from '../../../receipts/verify/verifyHistory.js';
 import { predicateIn } from '../../../receipts/predicateIn.js';
 import type { HistoryEntry } from '../storage/blockStore.js';
@@ -37,7 +36,7 @@ export function historyRoutes(context: ApiContext, longReads: LongReads): Route[
       bytes += Buffer.byteLength(JSON.stringify(statement));
       if (inside.length === MAX_HISTORY_STATEMENTS || bytes > MAX_STATEMENTS_BYTES) {
         const next = heightOf(statement);
-        if (next === from) throw new ApiError('BadRequest', `block ${from} has more receipts of ${scope} than an answer holds`, 'from');
+        if (next === from) throw new ApiError('BadRequest', `block ${from} has more receipts of ${scope} than an answer holds; ask for the blocks before it and for those after it, and read that one with bpci block`, 'from');
         for (; inside.length > 0 && heightOf(inside.at(-1)!.statement) === next; yield) inside.pop();
         return { inside, end: next - 1 };
       }
@@ -71,7 +70,7 @@ export function historyRoutes(context: ApiContext, longReads: LongReads): Route[
     const beside = (entry: HistoryEntry | undefined) => (entry ? [fromUtf8(entryOf(entry.leaf))] : []);
     const later: string[] = [];
     for (const { leaf } of rest) {
-      later.push(toHex(leafHash(entryOf(leaf))));
+      later.push(toHex(store.log.leafHash(leaf)));
       yield;
     }
     return { before: beforePrevious?.after ?? EMPTY_HISTORY, statements: [...beside(previous), ...inside.map(({ statement }) => statement), ...beside(next)], later, ...marked };
