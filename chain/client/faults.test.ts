@@ -31,3 +31,8 @@ it('keeps little of what a validator makes an error say', () => expect(faultOf({
 it('takes the words of most of those that give the code of most', () => {
   expect(mostCommon(['A lie', 'B rare', 'A true', 'A true'], (said) => said[0]!, (said) => said)).toBe('A true');
 });
+
+it('tells once what several say', () => {
+  const faults = ['a', 'b', 'c'].map((endpoint): Fault => ({ endpoint, kind: 'gone', fault: endpoint === 'b' ? 'from block 9 on' : 'from block 7 on' }));
+  expect(failureOf({ path: '/', timeoutMs: 1 }, faults, { enough: 1, faulty: 1, believed: 2 }).message).toBe('a, c: from block 7 on; b: from block 9 on');
+});

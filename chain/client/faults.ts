@@ -63,10 +63,16 @@ function kindsThatCount(faults: readonly Fault[], { faulty, believed }: Asked): 
   return new Set(absent ? [absent] : kinds.length - others.length < believed ? others : kinds);
 }
 
+/** What several say, once. */
+function saidIn(faults: readonly Fault[]): string {
+  const sayers = (text: string) => faults.flatMap(({ endpoint, fault }) => (fault === text ? [endpoint] : []));
+  return [...new Set(faults.map(({ fault }) => fault))].map((text) => `${sayers(text).join(', ')}: ${text}`).join('; ');
+}
+
 export function failureOf({ path, timeoutMs, isDenialSure }: { path: string; timeoutMs: number; isDenialSure?: true }, faults: readonly Fault[], asked: Asked): ChainError {
   const isDenied = isDenialSure && faults.filter(({ kind }) => kind === 'missing').length > asked.faulty;
   const [{ enough }, kinds] = [asked, kindsThatCount(isDenied ? faults.filter(({ kind }) => kind !== 'gone') : faults, asked)];
-  const said = faults.map(({ endpoint, fault }) => `${endpoint}: ${fault}`).join('; ');
+  const said = saidIn(faults);
   const what = path.split('?')[0];
   const who = enough === 1 ? 'no validator' : `fewer than ${enough} validators`;
   const details = (of = faults) => ({ faults: of.map(({ endpoint, fault }) => ({ endpoint, fault })) });
