@@ -23,8 +23,6 @@ const isScant = ({ statements }: ProvedAnswer): boolean => statements.length < 1
 /** An honest validator's is so only for receipts of protocol version 1. */
 const isPadded = ({ later }: ProvedAnswer): boolean => later.length >= MARK_EVERY;
 
-/** Times as long for a part after the first: if it fails, all before it came for nothing. */
-const PATIENCE = 6;
 const MIB = 2 ** 20;
 /** Of all parts as they are saved; half of what a file that is read may have. */
 const MAX_BYTES = 256 * MIB;
@@ -41,7 +39,7 @@ export class HistoryReader {
     const parts: Part[] = [];
     let [bytes, isWary] = [0, false];
     for (let { from } = range; from <= range.to; from = parts.at(-1)!.end + 1) {
-      const question = this.#question({ ...range, from }, parts.length === 0 ? timeoutMs : PATIENCE * timeoutMs);
+      const question = this.#question({ ...range, from }, timeoutMs);
       const part: Part = await (isWary ? this.#longest(question) : this.validators.ask(question));
       bytes += Buffer.byteLength(JSON.stringify(part.answer));
       if (bytes > this.maxBytes) throw this.#tooLong(range, from, part);

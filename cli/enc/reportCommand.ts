@@ -99,13 +99,14 @@ async function writeReport(chain: OpenChain, { in: namespace, agreement, from = 
   const receipts = statements.map(({ predicate }) => predicate).filter(({ timestamp }) => timestamp >= from && timestamp < end);
   // A period that was left open begins with its first receipt.
   const period = from > 0 ? blocks : { ...blocks, from: receipts[0]?.blockHeight ?? blocks.to };
-  const terms = agreement === undefined ? undefined : await agreementOfPeriod(client, agreement, { ...period, times: { from, end } });
+  const begin = from > 0 ? from : (receipts[0]?.timestamp ?? end);
+  const terms = agreement === undefined ? undefined : await agreementOfPeriod(client, agreement, { ...period, times: { from: begin, end } });
   const findings = complianceFindings(receipts, terms);
   const proof = history.parts.at(-1)!.header;
   const header: ReportHeader = {
     chainId: client.chainId,
     namespace,
-    from: from > 0 ? from : (receipts[0]?.timestamp ?? end),
+    from: begin,
     to: end,
     height: proof.height,
     headerHash: headerHash(proof),

@@ -44,8 +44,8 @@ it.each<[string, 'own' | number]>([
   [pruned({ bodiesFrom: 100 }, 'block 7 is').message, 'own'],
   [pruned({ bodiesFrom: 101 }, 'block 100 is').message, 410],
   ['gone', 410],
-])('with the first 99 blocks, to a validator that says "%s" of a receipt that it lacks too: %s', async (message, by) => {
-  const ordered = () => [{ transport: { text: () => Promise.resolve({ status: 410, type: 'application/json', body: JSON.stringify({ error: { message } }) }) } }];
+])('with the first 99 blocks, to a validator after one that lacks less, which says "%s" of a receipt that it lacks too: %s', async (message, by) => {
+  const ordered = () => [keptFrom({ headersFrom: 1 }), message].map((said) => ({ transport: { text: () => Promise.resolve({ status: 410, type: 'application/json', body: JSON.stringify({ error: { message: said } }) }) } }));
   const answered = new Promise((resolve) => {
     const forward = forwardSigned({ ...through({ ordered }), hasAllBefore: (height) => height <= 100 }, () => resolve('own'), { add: vi.fn() } as unknown as HeldBytes);
     forward({ method: 'GET', url: `/v1/receipts/${OTHER}`, headers: {} } as IncomingMessage, { writeHead: resolve, end: vi.fn() } as unknown as ServerResponse);

@@ -78,7 +78,9 @@ async function whyOwn({ has, hasBefore, hasAllBefore, timeoutMs }: Forwarding, p
 async function ask(forwarding: Forwarding, path: string, headers: Record<string, string>): Promise<Answer> {
   const answers: Answer[] = [];
   const withStatus = (code: number) => answers.find(({ status }) => status === code);
-  const absent = () => withStatus(GONE) ?? withStatus(404);
+  // Of the one that lacks most: another may be behind, or lie, to have the relay deny what it has not got yet.
+  const gone = () => answers.filter(({ status }) => status === GONE).toSorted((a, b) => firstKeptIn(b.body) - firstKeptIn(a.body))[0];
+  const absent = () => gone() ?? withStatus(404);
   const open = new Set<Promise<void>>();
   const turnMs = forwarding.timeoutMs / 3;
   for (const endpoint of forwarding.pool.ordered(performance.now())) {
