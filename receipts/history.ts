@@ -14,12 +14,11 @@ export interface HistoryRecord {
 export const EMPTY_HISTORY: HistoryRecord = { count: 0, head: '00'.repeat(32) };
 const TAG = concatBytes(utf8('enc-history-v1'), Uint8Array.of(0));
 
-export const historyKey = (scope: string): string => `history/${scope}`;
+/** With `mark`, of the record as it was at that count. */
+export const historyKey = (scope: string, mark?: number): string => (mark === undefined ? `history/${scope}` : `historyMark/${mark}/${scope}`);
 /** Since protocol version 2 the record is kept for good each time that its count is a multiple of this: a proof ends there, however many receipts follow. */
 export const MARK_EVERY = 4_096;
 export const isMarked = ({ count }: HistoryRecord): boolean => count % MARK_EVERY === 0;
-/** Of the record as it was at this count. */
-export const historyMarkKey = (scope: string, count: number): string => `historyMark/${count}/${scope}`;
 export const objectScope = (kind: string, namespace: string, name: string): string => `object/${kind}/${namespace}/${name}`;
 export const namespaceScope = (namespace: string): string => `namespace/${namespace}`;
 export const accountScope = (publicKey: string): string => `account/${publicKey}`;

@@ -18,6 +18,8 @@ export interface Question<T> {
   /** Checks the answer and returns what it proves; throws ChainError 'Unverified', ShapeError or BehindError. */
   read: (body: unknown) => T;
   timeoutMs: number;
+  /** Of an answer that takes long to gather: how long one request is waited for, also beyond `timeoutMs`. */
+  requestMs?: number;
   /** The answer may have megabytes: while they arrive nobody else is asked, and the time is longer (inflow.ts). */
   isLarge?: true;
   most?: AnswerSize;
@@ -80,10 +82,10 @@ export class Validators {
   }
 
   /** What one validator answers, verified. Its health is kept up to date. */
-  async askOne<T>(endpoint: Endpoint, { path, read, timeoutMs, most }: Question<T>, signal?: AbortSignal, inflow?: Inflow): Promise<T> {
+  async askOne<T>(endpoint: Endpoint, { path, read, timeoutMs, requestMs, most }: Question<T>, signal?: AbortSignal, inflow?: Inflow): Promise<T> {
     const began = performance.now();
     try {
-      const body = bodyOf(await endpoint.transport.request({ path, timeoutMs: Math.min(timeoutMs, this.timing.requestMs), signal, inflow, most }));
+      const body = bodyOf(await endpoint.transport.request({ path, timeoutMs: requestMs ?? Math.min(timeoutMs, this.timing.requestMs), signal, inflow, most }));
       const value = await this.readWithSets(endpoint, () => read(body), signal);
       endpoint.answered(performance.now() - began);
       return value;

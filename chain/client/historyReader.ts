@@ -2,7 +2,7 @@
 import { MARK_EVERY } from '../../receipts/history.js';
 import type { Statement } from '../../receipts/types.js';
 import type { HistoryRange } from '../../receipts/verify/verifyHistory.js';
-import { verifyPart, type ProvedAnswer } from '../../receipts/verify/verifySavedHistory.js';
+import { verifyPart, type HistoryRest, type ProvedAnswer } from '../../receipts/verify/verifySavedHistory.js';
 import { historyAnswer } from './answers.js';
 import type { Question, Validators } from './askValidators.js';
 import { ChainError } from './chainError.js';
@@ -13,8 +13,7 @@ import type { ProvedHistory } from './types.js';
 interface Part {
   answer: ProvedAnswer;
   statements: Statement[];
-  /** The height up to which these are all. */
-  end: number;
+  rest: HistoryRest;
 }
 
 /** Far from the 10,000 receipts or 6 MiB at which a validator ends an answer early; an honest one's is so only before a block with that much. */
@@ -22,6 +21,9 @@ const isScant = ({ statements }: ProvedAnswer): boolean => statements.length < 1
 
 /** An honest validator's is so only for receipts of protocol version 1. */
 const isPadded = ({ later }: ProvedAnswer): boolean => later.length >= MARK_EVERY;
+
+/** A busy validator gathers a part between its other work: so many times as long as for a call is waited for it. */
+const GATHERING = 4;
 
 const MIB = 2 ** 20;
 /** Of all parts as they are saved; half of what a file that is read may have. */
@@ -38,11 +40,11 @@ export class HistoryReader {
   async read(range: HistoryRange, timeoutMs: number): Promise<ProvedHistory> {
     const parts: Part[] = [];
     let [bytes, isWary] = [0, false];
-    for (let { from } = range; from <= range.to; from = parts.at(-1)!.end + 1) {
-      const question = this.#question({ ...range, from }, timeoutMs);
-      const part: Part = await (isWary ? this.#longest(question) : this.validators.ask(question));
+    for (let rest: HistoryRest = range; rest.from <= range.to; rest = parts.at(-1)!.rest) {
+      const question = this.#question(rest, timeoutMs);
+      const part: Part = (isWary ? await this.#longest(question) : undefined) ?? (await this.validators.ask({ ...question, requestMs: GATHERING * timeoutMs }));
       bytes += Buffer.byteLength(JSON.stringify(part.answer));
-      if (bytes > this.maxBytes) throw this.#tooLong(range, from, part);
+      if (bytes > this.maxBytes) throw this.#tooLong(range, rest.from, part);
       isWary ||= isScant(part.answer) || isPadded(part.answer);
       parts.push(part);
     }
@@ -60,14 +62,15 @@ export class HistoryReader {
   }
 
   /** Of so many that one is honest, as far as they answer: another could dole a history out block by block, or pad each part with hashes. */
-  async #longest(question: Question<Part>): Promise<Part> {
+  async #longest(question: Question<Part>): Promise<Part | undefined> {
     const { answers } = await this.validators.askAll(question, ({ length }) => length >= this.validators.enough, 0);
-    return answers.toSorted((a, b) => Number(isPadded(a.answer)) - Number(isPadded(b.answer)) || b.end - a.end)[0] ?? this.validators.ask(question);
+    return answers.toSorted((a, b) => Number(isPadded(a.answer)) - Number(isPadded(b.answer)) || b.rest.from - a.rest.from || b.statements.length - a.statements.length)[0];
   }
 
-  #question(range: HistoryRange, timeoutMs: number): Question<Part> {
+  #question(range: HistoryRest, timeoutMs: number): Question<Part> {
     const floor = Math.max(range.to, this.chain.started ? this.chain.head.height : 0);
     const query = new URLSearchParams({ scope: range.scope, from: String(range.from), to: String(range.to) });
+    if (range.after !== undefined) query.set('after', String(range.after));
     return {
       path: `/v1/history?${query.toString()}`,
       isLarge: true,
@@ -79,11 +82,12 @@ export class HistoryReader {
         if (answer.header.height < floor) throw new BehindError(`at height ${answer.header.height}, ${floor} is needed`);
         const verdict = verifyPart(answer, range);
         if (!verdict.ok) throw unverified(verdict.message);
-        const { statements, shown, end } = verdict;
+        const { statements, shown, rest } = verdict;
         const heights = shown.map(({ predicate }) => predicate.blockHeight);
+        const end = Math.max(range.from, rest.from - 1);
         // It is saved as it came, for an auditor who is to see no others.
         if (heights[1]! < range.from || heights.at(-2)! > end) throw unverified(`more receipts of ${range.scope} are shown than those of blocks ${range.from} to ${end} and one on either side`);
-        return { answer, statements, end };
+        return { answer, statements, rest };
       },
     };
   }

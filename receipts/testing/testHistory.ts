@@ -2,7 +2,7 @@
 import { canonicalJson } from '../../crypto/canonicalJson.js';
 import { toHex } from '../../crypto/encoding.js';
 import { SparseMerkleTree } from '../../crypto/sparseMerkleTree.js';
-import { EMPTY_HISTORY, extendHistory, historyKey, historyMarkKey } from '../history.js';
+import { EMPTY_HISTORY, extendHistory, historyKey } from '../history.js';
 import type { Statement } from '../types.js';
 import type { HistoryRange } from '../verify/verifyHistory.js';
 import type { SavedHistory } from '../verify/verifySavedHistory.js';
@@ -15,7 +15,7 @@ export function testHistory(validators: TestValidators, facts: readonly Operatio
   const records = built.map(() => EMPTY_HISTORY);
   built.forEach(({ leafHash }, i) => (records[i] = extendHistory(records[i - 1] ?? EMPTY_HISTORY, leafHash)));
   const value = records.length === 0 ? null : canonicalJson(records.slice(0, mark).at(-1));
-  const key = mark === undefined ? historyKey(range.scope) : historyMarkKey(range.scope, mark);
+  const key = historyKey(range.scope, mark);
   const tree = SparseMerkleTree.fromEntries(value === null ? [] : [[key, value]]);
   const header = testHeader(validators.set, { height: 9, stateRoot: tree.rootHex });
   const first = facts.filter(({ blockHeight }) => blockHeight < range.from).length;

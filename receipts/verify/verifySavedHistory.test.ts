@@ -1,10 +1,13 @@
 // A saved history proves to whoever trusts the genesis that it is whole, and nothing that was left out of it, cut off or made up passes.
 import { describe, expect, it } from 'vitest';
+import { toHex, utf8 } from '../../crypto/encoding.js';
+import { EMPTY_HISTORY, extendHistory } from '../history.js';
+import { leafHash } from '../merkle/treeHash.js';
 import { testHistory } from '../testing/testHistory.js';
 import { testFacts } from '../testing/testReceipts.js';
 import { testCertificate, testHeader, testValidators } from '../testing/testValidators.js';
 import { validatorsHash } from '../validatorSet.js';
-import { verifySavedHistory, type ProvedAnswer, type SavedHistory } from './verifySavedHistory.js';
+import { verifyPart, verifySavedHistory, type HistoryRest, type ProvedAnswer, type SavedHistory } from './verifySavedHistory.js';
 
 const validators = testValidators(4);
 const trust = { chainId: 'enc-test', validatorSet: validators.set };
@@ -29,6 +32,34 @@ describe('verifySavedHistory', () => {
     expect(heights({ ...saved, parts })).toEqual([3, 3, 5]);
     expect(heights({ ...saved, parts: first.saved.parts })).toMatch(/ends after block 4, not after block 5/);
     expect(heights({ ...saved, parts: parts.toReversed() })).toMatch(/is not shown/);
+  });
+
+  describe('whose parts end inside a block', () => {
+    const crowded = [2, 3, 3, 3, 3, 3, 5, 8].map((blockHeight, index) => testFacts(index, { blockHeight }));
+    const all = testHistory(validators, crowded, { scope, from: 1, to: 9 }).saved;
+    const whole = all.parts[0]!;
+    const leaves = whole.statements.map((payload) => leafHash(utf8(payload)));
+    /** Shows the receipts with these numbers, from 1, and those between. */
+    const showing = ([first, last]: number[]): ProvedAnswer => ({ ...whole, before: leaves.slice(0, first! - 1).reduce(extendHistory, EMPTY_HISTORY), statements: whole.statements.slice(first! - 1, last), later: leaves.slice(last).map(toHex) });
+    const joined = (...parts: number[][]) => ({ ...all, from: 3, to: 5, parts: parts.map(showing) });
+
+    it('is whole if each begins with the last that the one before it took', () => expect(heights(joined([1, 3], [2, 5], [4, 8]))).toEqual([3, 3, 3, 3, 3, 5]));
+    it('does not end there', () => expect(heights(joined([1, 6]))).toMatch(/ends after block 2, not after block 5/));
+
+    it('takes nothing from a part behind its end', () => expect(heights({ ...joined([1, 2], [1, 8]), from: 2, to: 2 })).toMatch(/ends before block 3/));
+
+    it('is whole or refused, whatever up to three parts show', () => {
+      const spans = leaves.flatMap((_, first) => leaves.slice(first).map((__, more) => [first + 1, first + 1 + more]));
+      const wanted = crowded.slice(1, 7).map(({ receiptId }) => receiptId);
+      const ends = (rest: HistoryRest, partsLeft: number): string[][] => {
+        if (rest.from > rest.to) return [[]];
+        const verdicts = partsLeft === 0 ? [] : spans.map((span) => verifyPart(showing(span), rest));
+        return verdicts.flatMap((verdict) => (verdict.ok ? ends(verdict.rest, partsLeft - 1).map((ids) => [...verdict.statements.map(({ predicate }) => predicate.receiptId), ...ids]) : []));
+      };
+      const found = ends({ scope, from: 3, to: 5 }, 3);
+      expect(found.length).toBeGreaterThan(20);
+      for (const ids of found) expect(ids).toEqual(wanted);
+    });
   });
 
   describe('that ends at a mark', () => {
@@ -73,6 +104,6 @@ describe('verifySavedHistory', () => {
     ['a certificate of too few', { parts: [{ ...part, certificate: testCertificate(validators, part.header, [0, 1]) }] }, /2 of 4 validators signed/],
     ['another chain', { chainId: 'enc-other' }, /of chain "enc-other"/],
     ['no part', { parts: [] }, /history.parts is an array of 0/],
-    ['what is no statement', { parts: [{ ...part, statements: ['null'], later: ['ab'.repeat(32)] }] }, /ends before block 3/],
+    ['what is no statement', { parts: [{ ...part, statements: ['null'], later: ['ab'.repeat(32)] }] }, /statements\[0\]: statement is null/],
   ])('refuses %s', (_, changes, message) => expect(heights({ ...saved, ...changes })).toMatch(message));
 });

@@ -2,7 +2,7 @@
 import { verifyStateProof, type StateProof } from '../../crypto/stateProof.js';
 import { parseJson } from '../../crypto/parseJson.js';
 import { blockHeaderShape, certificateShape, chainIdShape } from '../chainShapes.js';
-import { EMPTY_HISTORY, historyKey, historyMarkKey, type HistoryRecord } from '../history.js';
+import { EMPTY_HISTORY, historyKey, type HistoryRecord } from '../history.js';
 import { MAX_SET_STEPS, setStepShape } from '../setSteps.js';
 import { array, faultOf, hex, integer, literal, nullable, object, text, type Shape } from '../shape.js';
 import type { BlockHeader, Certificate, SetStep, Statement } from '../types.js';
@@ -46,22 +46,37 @@ const savedHistoryShape: Shape<SavedHistory> = object({
   steps: array(setStepShape, 0, MAX_SET_STEPS),
 });
 
-/** `end`: the height up to which the statements are all. `shown`: with those outside. */
-export type PartVerdict = { ok: true; statements: Statement[]; shown: Statement[]; end: number } | { ok: false; message: string };
+/** What is left to prove of a range; nothing if `from` is past `to`. `after`: the history's count at the last receipt so far, where that is in block `from`. */
+export interface HistoryRest extends HistoryRange {
+  after?: number;
+}
+
+/** `shown`: the statements with those outside. */
+export type PartVerdict = { ok: true; statements: Statement[]; shown: Statement[]; rest: HistoryRest } | { ok: false; message: string };
 
 /** One answer about a range, which may end before it; its header must have been proved. */
-export function verifyPart(answer: ProvedAnswer, range: HistoryRange): PartVerdict {
+export function verifyPart(answer: ProvedAnswer, range: HistoryRest): PartVerdict {
   const { header, value, proof } = answer;
   if (header.height < range.to) return refuse(`block ${header.height} proves nothing about block ${range.to}`);
-  const key = answer.mark === undefined ? historyKey(range.scope) : historyMarkKey(range.scope, answer.mark);
+  const key = historyKey(range.scope, answer.mark);
   if (!verifyStateProof(header.stateRoot, key, value ?? undefined, proof)) return refuse(`the proof of ${key} does not lead to the state root of block ${header.height}`);
   const end = endOf(answer, range.to);
-  if (!(end >= range.from)) return refuse(`the answer about ${range.scope} ends before block ${range.from}`);
-  const verdict = verifyHistory(answer, { ...range, to: end }, value === null ? EMPTY_HISTORY : (parseJson(value) as HistoryRecord));
+  // The rest of a block follows what came before by its count, not by its height.
+  const whole = { scope: range.scope, from: range.after === undefined ? range.from : range.from + 1, to: end };
+  const verdict = verifyHistory(answer, whole, value === null ? EMPTY_HISTORY : (parseJson(value) as HistoryRecord));
   if (!verdict.ok) return refuse(verdict.message);
   // Those next to the range too: they say for what time it is whole.
   const ahead = verdict.shown.map(({ predicate }) => predicate).find(({ blockHeight, timestamp }) => blockHeight > header.height || timestamp > header.timestamp);
-  return ahead ? refuse(`receipt ${ahead.receiptId} is later than block ${header.height}, which is to prove it`) : { ...verdict, end };
+  return ahead ? refuse(`receipt ${ahead.receiptId} is later than block ${header.height}, which is to prove it`) : partOf(range, answer.before.count, verdict.shown, end);
+}
+
+/** Of statements that are proved to follow receipt number `before`, and to leave none out up to block `end`. */
+function partOf({ scope, from, to, after }: HistoryRest, before: number, shown: Statement[], end: number): PartVerdict {
+  if (after !== undefined && before + 1 !== after) return refuse(`the answer about ${scope} does not begin with receipt ${after}, the last of the part before it`);
+  const fresh = after === undefined ? shown.filter(({ predicate }) => predicate.blockHeight >= from) : shown.slice(1);
+  if (end >= from) return { ok: true, statements: fresh.filter(({ predicate }) => predicate.blockHeight <= end), shown, rest: { scope, from: end + 1, to } };
+  if (from > to || fresh.length < 2) return refuse(`the answer about ${scope} ends before block ${from}`);
+  return { ok: true, statements: fresh.slice(0, -1), shown, rest: { scope, from, to, after: before + shown.length - 1 } };
 }
 
 /** What did not fit an answer begins with the last receipt that it shows. */
@@ -84,16 +99,16 @@ export function verifySavedHistory(value: unknown, trust: Trust): SavedHistoryVe
   const { sets, fault } = trustedSets(trust, saved.steps);
   if (fault !== undefined) return refuse(fault);
   const found: Statement[][] = [];
-  let { from } = saved;
+  let rest: HistoryRest = { scope: saved.scope, from: saved.from, to: saved.to };
   for (const part of saved.parts) {
     const certified = verifyTrusted(trust, sets, part.header, part.certificate);
     if (!certified.ok) return certified;
-    const verdict = verifyPart(part, { ...saved, from });
+    const verdict = verifyPart(part, rest);
     if (!verdict.ok) return verdict;
     found.push(verdict.statements);
-    from = verdict.end + 1;
+    rest = verdict.rest;
   }
-  if (from <= saved.to) return refuse(`the history ends after block ${from - 1}, not after block ${saved.to}`);
+  if (rest.from <= saved.to) return refuse(`the history ends after block ${rest.from - 1}, not after block ${saved.to}`);
   return { ok: true, saved, statements: found.flat() };
 }
 

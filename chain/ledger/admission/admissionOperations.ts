@@ -5,7 +5,7 @@ import { Refusal } from '../ledgerError.js';
 import type { BlockContext, Effect, Operation, OperationTable } from '../operation.js';
 import { protocolAt } from '../protocol/protocol.js';
 import type { Overlay } from '../state.js';
-import { verdictDetails } from './verdictDetails.js';
+import { allowedDetails, verdictDetails } from './verdictDetails.js';
 import { contextIn, mustBeReproducible } from './verdictRules.js';
 
 type VerdictPayload = Payloads['admission.verdict'];
@@ -20,8 +20,7 @@ function record({ id, payload, state, block }: Operation<'admission.verdict'>): 
     return { outcome: 'refused', code: byGuard ? 'RefusedByGuard' : 'RefusedByPolicy', reason: verdict.message, details };
   }
   const code = isPodAdmission(payload) ? admit(state, block, id, payload) : 'Allowed';
-  const { agreements } = verdict.legal;
-  return { outcome: 'allowed', code, reason: verdict.message, details: protocolAt(state, block.height) >= 2 ? { ...details, agreements } : details };
+  return { outcome: 'allowed', code, reason: verdict.message, details: allowedDetails(details, verdict, protocolAt(state, block.height)) };
 }
 
 function isPodAdmission({ facts }: VerdictPayload): boolean {

@@ -29,6 +29,9 @@ export function verdictDetails(facts: AdmissionFacts, verdict: Verdict): Record<
   };
 }
 
+/** Since protocol version 2, what was allowed names the agreements that it was under. */
+export const allowedDetails = (details: Record<string, unknown>, { legal }: Verdict, protocol: number): Record<string, unknown> => (protocol >= 2 ? { ...details, agreements: legal.agreements } : details);
+
 function violationDetails({ kind, name, rule, clause, regulation, message, cure }: Violation): Record<string, string> {
   return { kind, name, rule, clause: short(clause), regulation, message: short(message), cure: short(cure) };
 }

@@ -3,7 +3,7 @@ import { evaluateFlow } from '../../../policy/trafficLight/evaluateFlow.js';
 import type { AdmissionFacts } from '../../../policy/types.js';
 import type { Payloads } from '../../types.js';
 import { contextIn, mustBeTimely, mustEqual, setOf, type VerdictContext } from '../admission/verdictRules.js';
-import { verdictDetails } from '../admission/verdictDetails.js';
+import { allowedDetails, verdictDetails } from '../admission/verdictDetails.js';
 import type { Effect, Operation, OperationTable } from '../operation.js';
 import { protocolAt } from '../protocol/protocol.js';
 
@@ -21,7 +21,7 @@ function record({ payload, state, block }: Operation<'flow.decision'>): Effect {
   const details = { ...verdictDetails(asked, verdict), flow: { ...data, from: source.region, to: destination.region, live } };
   return verdict.decision === 'refuse'
     ? { outcome: 'refused', code: 'RefusedByPolicy', reason: verdict.message, details }
-    : { outcome: 'allowed', code: verdict.light, reason: verdict.message, details: protocolAt(state, block.height) >= 2 ? { ...details, agreements: verdict.legal.agreements } : details };
+    : { outcome: 'allowed', code: verdict.light, reason: verdict.message, details: allowedDetails(details, verdict, protocolAt(state, block.height)) };
 }
 
 export const flowOperations: OperationTable<'flow.decision'> = {

@@ -1,7 +1,7 @@
 // A heartbeat belongs to the history of each object that it changes something for, or a list that is proved to be whole would lack it; and to no other's, or a day of them would be all that a history reaches back.
 import { describe, expect, it } from 'vitest';
 import { canonicalJson } from '../../../crypto/canonicalJson.js';
-import { accountScope, historyKey, historyMarkKey, MARK_EVERY, namespaceScope, objectScope, type HistoryRecord } from '../../../receipts/history.js';
+import { accountScope, historyKey, MARK_EVERY, namespaceScope, objectScope, type HistoryRecord } from '../../../receipts/history.js';
 import { signServiceEndpoint } from '../../client/serviceEndpoint.js';
 import { ReadyChain } from '../testing/readyChain.js';
 import { nodeSecret } from '../testing/samplePayloads.js';
@@ -59,5 +59,5 @@ it.each([[2, true], [undefined, false]])('a history is marked in the midst of a 
   const { history } = chain.commit([ending(), ending(), ending()]);
   chain.commit([ending()]);
   const second = history.find((step) => step.scope === scope && step.index === 1)!.after;
-  expect([...chain.state.list('historyMark/')]).toEqual(isKept ? [[historyMarkKey(scope, MARK_EVERY), canonicalJson(second)]] : []);
+  expect([...chain.state.list('historyMark/')]).toEqual(isKept ? [[historyKey(scope, MARK_EVERY), canonicalJson(second)]] : []);
 });

@@ -1,5 +1,5 @@
 // Keeps, for each object, namespace and account, the head of the hash chain over its receipts, and marks along it (receipts/history.ts).
-import { EMPTY_HISTORY, historyKey, historyMarkKey, historySteps, isMarked, type HistoryRecord, type HistoryStep } from '../../../receipts/history.js';
+import { EMPTY_HISTORY, historyKey, historySteps, isMarked, type HistoryRecord, type HistoryStep } from '../../../receipts/history.js';
 import type { BuiltStatement } from '../../../receipts/write/buildStatement.js';
 import type { Overlay } from '../state.js';
 
@@ -9,6 +9,6 @@ export function recordHistory(state: Overlay, receipts: readonly Pick<BuiltState
   const steps = historySteps(facts, (scope) => state.read<HistoryRecord>(historyKey(scope)) ?? EMPTY_HISTORY);
   const last = new Map(steps.map(({ scope, after }) => [scope, after]));
   for (const [scope, after] of last) state.write(historyKey(scope), after);
-  for (const { scope, after } of steps) if (protocol >= 2 && isMarked(after)) state.write(historyMarkKey(scope, after.count), after);
+  for (const { scope, after } of steps) if (protocol >= 2 && isMarked(after)) state.write(historyKey(scope, after.count), after);
   return steps;
 }

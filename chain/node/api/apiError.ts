@@ -1,4 +1,4 @@
-// What the HTTP API answers when it refuses: a status and {error: {code, message, field?}}.
+// What the HTTP API answers when it refuses: a status and {error: {code, message, field?, keptFrom?}}.
 
 export type ApiErrorCode =
   | 'BadRequest'
@@ -34,13 +34,16 @@ export class ApiError extends Error {
     readonly code: ApiErrorCode,
     message: string,
     readonly field?: string,
+    /** With 'Pruned': the first block that the node has receipts of. */
+    readonly keptFrom?: number,
   ) {
     super(message);
     this.status = STATUS[code];
   }
 
-  get body(): { error: { code: string; message: string; field?: string } } {
-    return { error: { code: this.code, message: this.message, ...(this.field === undefined ? {} : { field: this.field }) } };
+  get body(): { error: { code: string; message: string; field?: string; keptFrom?: number } } {
+    const { code, message, field, keptFrom } = this;
+    return { error: { code, message, ...(field === undefined ? {} : { field }), ...(keptFrom === undefined ? {} : { keptFrom }) } };
   }
 }
 

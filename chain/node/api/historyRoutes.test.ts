@@ -4,9 +4,11 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { canonicalJson } from '../../../crypto/canonicalJson.js';
+import { fromUtf8 } from '../../../crypto/encoding.js';
 import { SparseMerkleTree } from '../../../crypto/sparseMerkleTree.js';
-import { historyKey, historyMarkKey, MARK_EVERY, namespaceScope } from '../../../receipts/history.js';
+import { historyKey, MARK_EVERY, namespaceScope } from '../../../receipts/history.js';
 import { MerkleFrontier } from '../../../receipts/merkle/merkleFrontier.js';
+import { predicateIn } from '../../../receipts/predicateIn.js';
 import type { BlockHeader } from '../../../receipts/types.js';
 import type { Question, Validators } from '../../client/askValidators.js';
 import type { HeaderChain } from '../../client/headerChain.js';
@@ -39,23 +41,23 @@ afterAll(async () => {
 
 const certify = vi.fn();
 
-type Heights = { from: number; to: number };
+type Heights = { from: number; to: number; after?: number };
 /** `height` of the head, the counts of the `marks` in its state, one that the liar `skips`, and what the client takes. */
 type World = { height?: number; marks?: number[]; skips?: number; maxBytes?: number };
 
 /** `tamper` is what a validator that lies makes of its answer, `instead` the heights that it answers for. The second that is asked is honest. */
 function reader(tamper: (answer: Record<string, unknown>) => object = (answer) => answer, instead = (asked: Heights) => asked, { height = BLOCKS + SMALL_BLOCKS, marks = [], skips = 0, maxBytes }: World = {}): HistoryReader {
   const records = Array.from(store.history(scope, 1, height), ({ after }) => canonicalJson(after));
-  const state = new Map([[historyKey(scope), records.at(-1)!], ...marks.map((count) => [historyMarkKey(scope, count), records[count - 1]!] as const)]);
+  const state = new Map([[historyKey(scope), records.at(-1)!], ...marks.map((count) => [historyKey(scope, count), records[count - 1]!] as const)]);
   const tree = SparseMerkleTree.fromEntries(state);
   const { header, certificate } = store.header(height)!;
   const head = { header: { ...header, stateRoot: tree.rootHex } as BlockHeader, certificate: certificate!, tree };
   const kept = { history: store.history.bind(store), historyBefore: store.historyBefore.bind(store), log: store.log, receiptsFrom: 0, headersFrom: 0 };
-  const routeOf = (skipped: number) => historyRoutes({ store: { ...kept, get: (key: string) => (key === historyMarkKey(scope, skipped) ? undefined : state.get(key)) }, head: () => head } as unknown as ApiContext, new LongReads())[0]!;
+  const routeOf = (skipped: number) => historyRoutes({ store: { ...kept, get: (key: string) => (key === historyKey(scope, skipped) ? undefined : state.get(key)) }, head: () => head } as unknown as ApiContext, new LongReads())[0]!;
   const ask = async <T>({ path: asked, read }: Question<T>, heightsOf = instead, route = routeOf(skips)): Promise<T> => {
     const query = new URL(asked, 'http://validator').searchParams;
     answers += 1;
-    return read(tamper((await route.handle({ scope: query.get('scope')!, ...heightsOf({ from: Number(query.get('from')), to: Number(query.get('to')) }) }, {} as never, undefined as never)) as Record<string, unknown>));
+    return read(tamper((await route.handle({ scope: query.get('scope')!, after: 0, ...heightsOf({ from: Number(query.get('from')), to: Number(query.get('to')), after: Number(query.get('after')) }) }, {} as never, undefined as never)) as Record<string, unknown>));
   };
   const askAll = async <T>(question: Question<T>) => ({ answers: [await ask(question), await ask(question, (asked) => asked, routeOf(0))] });
   return new HistoryReader({ ask, askAll } as unknown as Validators, { chainId: 'test-chain', sets: { steps: [] }, started: true, head: head.header, certify } as unknown as HeaderChain, maxBytes);
@@ -141,5 +143,36 @@ describe('with many receipts after it', () => {
   it('is padded in its first part at most', async () => {
     const { saved } = await reader(undefined, undefined, { height, marks: both, skips: MARK_EVERY }).read({ scope, from: 1, to: BLOCKS }, 1_000);
     expect(saved.parts.map(({ mark }) => mark)).toEqual([2 * MARK_EVERY, MARK_EVERY]);
+  });
+});
+
+describe('with a block that has more of it than an answer holds', () => {
+  /** Two answers and a half. */
+  const FULL = 5 * A_BLOCK;
+  let full = 0;
+  beforeAll(async () => {
+    full = store.height + 2;
+    for (const [at, size] of [1, FULL, 2].entries()) await store.commit({ block: testBlock(full - 1 + at, size, log, details), state: [] });
+  });
+  const idsIn = (from: number, to: number) => Array.from(store.history(scope, from, to), ({ leaf }) => predicateIn(fromUtf8(store.log.entry(leaf))).receiptId);
+
+  it.each([
+    ['alone', 0, 0, 1],
+    ['amid others', -1, 1, 1],
+    ['at the head', -1, 0, 0],
+  ])('comes whole: %s', async (_, ...offsets) => {
+    const [from, to, height] = offsets.map((offset) => full + offset) as [number, number, number];
+    const { statements, saved } = await reader(undefined, undefined, { height }).read({ scope, from, to }, 1_000);
+    expect(statements.map(({ predicate }) => predicate.receiptId)).toEqual(idsIn(from, to));
+    expect(saved.parts).toHaveLength(from === full ? 3 : 4);
+  });
+
+  it.each([-1, 1])('is refused where a part goes on %i beside the last', async (off) => {
+    const liar = reader(undefined, (asked) => ({ ...asked, after: asked.after && asked.after + off }), { height: full + 1 });
+    await expect(liar.read({ scope, from: full, to: full }, 1_000)).rejects.toThrow(/does not begin with receipt \d+, the last of the part before it/);
+  });
+
+  it('names the parameter that is of another block', async () => {
+    await expect(reader(undefined, (asked) => ({ ...asked, after: 3 }), { height: full }).read({ scope, from: full, to: full }, 1_000)).rejects.toMatchObject({ code: 'BadRequest', field: 'after' });
   });
 });

@@ -8,7 +8,7 @@ const ERROR = {
     error: {
       type: 'object',
       required: ['code', 'message'],
-      properties: { code: { type: 'string' }, message: { type: 'string' }, field: { type: 'string' } },
+      properties: { code: { type: 'string' }, message: { type: 'string' }, field: { type: 'string' }, keptFrom: { type: 'integer' } },
     },
   },
 };

@@ -6,7 +6,7 @@ type Kept = Pick<BlockStore, 'bodiesFrom' | 'headersFrom' | 'receiptsFrom'>;
 
 /** `what` ends in its verb. */
 export function pruned({ bodiesFrom }: Pick<Kept, 'bodiesFrom'>, what: string, field?: string): ApiError {
-  return new ApiError('Pruned', `${what} no longer on this node, which keeps blocks and receipts from block ${bodiesFrom} on; ask an archive node, one that runs without --retain-blocks and has fetched every block`, field);
+  return new ApiError('Pruned', `${what} no longer on this node, which keeps blocks and receipts from block ${bodiesFrom} on; ask an archive node, one that runs without --retain-blocks and has fetched every block`, field, bodiesFrom);
 }
 
 /** Throws ApiError 'Pruned'. */
@@ -24,8 +24,13 @@ export function mustHaveReceipt(store: Kept, leaf: number): void {
   if (leaf < store.receiptsFrom) throw pruned(store, `receipt ${leaf} of the log is`);
 }
 
-/** The first block that a node has receipts of, as `pruned` and `keptFrom` tell it; Infinity for any other text. */
-export const firstKeptIn = (message: string): number => Number(/ from block (\d+) on\b/.exec(message)?.[1] ?? Infinity);
+export function unknownReceipt(store: Pick<Kept, 'headersFrom'>, id: string): ApiError {
+  const message = `there is no receipt ${id}; it exists as soon as its transaction is final${keptFrom(store)}`;
+  return store.headersFrom === 0 ? new ApiError('NotFound', message, 'id') : new ApiError('Pruned', message, 'id', store.headersFrom + 1);
+}
+
+/** The `keptFrom` in the body of an error; Infinity if it has none. */
+export const firstKeptIn = (body: string): number => Number(/"keptFrom":(\d+)\}\}$/.exec(body.slice(-40))?.[1] ?? Infinity);
 
 /** For an id that nothing is known of. */
 export function keptFrom({ headersFrom }: Pick<Kept, 'headersFrom'>): string {

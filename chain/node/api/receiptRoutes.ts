@@ -7,7 +7,7 @@ import { ApiError } from './apiError.js';
 import type { ApiContext } from './context.js';
 import type { LongReads, Steps } from './longReads.js';
 import { hashParameter, mustFitKey, type Parameter, type Route } from './route.js';
-import { keptFrom, mustBeKept } from './pruned.js';
+import { mustBeKept, unknownReceipt } from './pruned.js';
 import { setSteps } from './validatorRoutes.js';
 
 /** A header that a relay gives a search which it answers because no validator does. */
@@ -50,7 +50,7 @@ export function receiptRoutes(context: ApiContext, longReads: LongReads): Route[
       handle: ({ id }) => {
         const bundle = receiptBundle(context, id as string);
         // One that began with a snapshot cannot tell that there is none.
-        if (!bundle) throw new ApiError(context.store.headersFrom > 0 ? 'Pruned' : 'NotFound', `there is no receipt ${id}; it exists as soon as its transaction is final${keptFrom(context.store)}`, 'id');
+        if (!bundle) throw unknownReceipt(context.store, id as string);
         return bundle;
       },
     },

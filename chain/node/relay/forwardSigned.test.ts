@@ -5,7 +5,8 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { HeldBytes } from '../../../api/heldBytes.js';
 import { EndpointPool } from '../../client/endpointPool.js';
 import { DEFAULT_TIMING } from '../../client/timing.js';
-import { keptFrom, pruned } from '../api/pruned.js';
+import { ApiError } from '../api/apiError.js';
+import { pruned, unknownReceipt } from '../api/pruned.js';
 import { forwardSigned } from './forwardSigned.js';
 
 const [KEPT, OTHER] = ['aa', 'bb'].map((byte) => byte.repeat(32));
@@ -38,14 +39,14 @@ it.each<[string, string, number | 'silent', string, 'own' | number]>([
   expect(await answered).toBe(by);
 });
 
-it.each<[string, 'own' | number]>([
-  [`there is no receipt${keptFrom({ headersFrom: 99 })}`, 'own'],
-  [`there is no receipt${keptFrom({ headersFrom: 100 })}`, 410],
-  [pruned({ bodiesFrom: 100 }, 'block 7 is').message, 'own'],
-  [pruned({ bodiesFrom: 101 }, 'block 100 is').message, 410],
-  ['gone', 410],
-])('with the first 99 blocks, to a validator after one that lacks less, which says "%s" of a receipt that it lacks too: %s', async (message, by) => {
-  const ordered = () => [keptFrom({ headersFrom: 1 }), message].map((said) => ({ transport: { text: () => Promise.resolve({ status: 410, type: 'application/json', body: JSON.stringify({ error: { message: said } }) }) } }));
+it.each<[ApiError, 'own' | number]>([
+  [unknownReceipt({ headersFrom: 99 }, OTHER!), 'own'],
+  [unknownReceipt({ headersFrom: 100 }, OTHER!), 410],
+  [pruned({ bodiesFrom: 100 }, 'block 7 is'), 'own'],
+  [pruned({ bodiesFrom: 101 }, 'block 100 is'), 410],
+  [new ApiError('Pruned', 'gone'), 410],
+])('with the first 99 blocks, to a validator after one that lacks less, which says "%s" of a receipt that it lacks too: %s', async (error, by) => {
+  const ordered = () => [unknownReceipt({ headersFrom: 1 }, OTHER!), error].map(({ body }) => ({ transport: { text: () => Promise.resolve({ status: 410, type: 'application/json', body: JSON.stringify(body) }) } }));
   const answered = new Promise((resolve) => {
     const forward = forwardSigned({ ...through({ ordered }), hasAllBefore: (height) => height <= 100 }, () => resolve('own'), { add: vi.fn() } as unknown as HeldBytes);
     forward({ method: 'GET', url: `/v1/receipts/${OTHER}`, headers: {} } as IncomingMessage, { writeHead: resolve, end: vi.fn() } as unknown as ServerResponse);
