@@ -17,7 +17,7 @@ import type { RunningPods } from './enforcement/runningPods.js';
 import { subjectKeyOf, subjectKeyOfWorkload } from './enforcement/subjectKey.js';
 import { disputeParts } from './instructed/disputeParts.js';
 import { instructedKind } from './instructed/instructedKind.js';
-import { LatestReceipts } from './instructed/latestReceipts.js';
+import { LatestReceipts } from './ledger/latestReceipts.js';
 import { proposalParts } from './instructed/proposalParts.js';
 import { workloadKeyOf, type Informers } from './informers.js';
 import type { Journal } from './journal/journal.js';
@@ -128,13 +128,14 @@ export function createControllers(parts: Parts) {
   const clusterRef = (pod: KubeObject) => informers.workloads.get(workloadKeyOf(pod) ?? '')?.spec.clusterRef;
   const stillRuns = (cluster: string) => podUnder(cluster, { set: client.policySet(), running: parts.running, namespaceLabels, clusterRef });
   const encClusters = resource(informers.encClusters, encClusterKind({ client, policies, validators, stillRuns, namespaces: allNamespaces }), WORKERS.resource);
-  const agreements = resource(informers.agreements, agreementKind({ client, policies, now: parts.now }), WORKERS.resource);
+  const agreementReceipts = new LatestReceipts(['Agreement']);
+  const agreements = resource(informers.agreements, agreementKind({ client, policies, now: parts.now }, agreementReceipts), WORKERS.resource);
   const policySources = { policies, now: parts.now, policySet: () => client.policySet() };
   const rulesAndPolicies = () => [...informers.bisoPolicies.list(), ...informers.trafficRules.list()];
   const bisoPolicies = resource(informers.bisoPolicies, policyObjectKind<BisoPolicy>('BisoPolicy', policySources, rulesAndPolicies), WORKERS.resource);
   const trafficRules = resource(informers.trafficRules, policyObjectKind<TrafficRule>('TrafficRule', policySources, rulesAndPolicies), WORKERS.resource);
   const policyExceptions = resource(informers.policyExceptions, policyObjectKind<PolicyException>('PolicyException', policySources, rulesAndPolicies), WORKERS.resource);
-  const receipts = new LatestReceipts();
+  const receipts = new LatestReceipts(['Proposal', 'Dispute']);
   const proposals = resource(informers.proposals, instructedKind(proposalParts, { client, latest: receipts }), WORKERS.resource);
   const disputes = resource(informers.disputes, instructedKind(disputeParts, { client, latest: receipts }), WORKERS.resource);
   const workloadSources = { client, ...informers, decisions, applied: new AppliedChildren(), goneJobs: new GoneJobs(), now: parts.now };
@@ -246,6 +247,7 @@ export function createControllers(parts: Parts) {
     proposals,
     disputes,
     receipts,
+    agreementReceipts,
     workloads,
     /** A pod or a child has changed: its Workload, if it has one, is looked at soon. */
     partChanged: (part: KubeObject | undefined): void => {

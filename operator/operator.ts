@@ -226,7 +226,7 @@ export class Operator {
     this.#feed.since(Math.max(1, height - WINDOW_BLOCKS), (block) => {
       this.#validators.block(block);
       this.#lostNodes.pace(block);
-      if (block.header.height <= height) for (const predicate of block.statements.map(predicateIn)) this.#addInstructed(this.#controllers.receipts.note(predicate));
+      if (block.header.height <= height) for (const predicate of block.statements.map(predicateIn)) this.#noteLatest(predicate);
     });
     await this.#feed.start(async () => {
       const [nodes, beats] = await Promise.all([client.listState<NodeRecord>(stateKeys.node('')), client.listState<{ name: string; time: number }>(stateKeys.beat(''))]);
@@ -295,7 +295,7 @@ export class Operator {
       if (predicate.operationType === 'proposal.execute' && protocolOf(this.options.client.policySet()) >= 2) for (const { addAll } of [bisoPolicies, trafficRules]) addAll();
       // A case may stay or annul a proposal, of which only its own receipts tell.
       if (predicate.object?.kind === 'Dispute' && predicate.outcome === 'applied') this.#controllers.proposals.addAll(GATHER_MS);
-      this.#addInstructed(this.#controllers.receipts.note(predicate));
+      this.#noteLatest(predicate);
     });
     this.#feed.onPolicyChange(() => {
       encClusters.addAll();
@@ -351,7 +351,14 @@ export class Operator {
     partChanged(pod);
   }
 
-  /** Votes, filings and decisions change what a Proposal or Dispute shows. */
+  /** Votes, filings and decisions change what a Proposal or Dispute shows; so does its parties' notice, or its end, of an Agreement. */
+  #noteLatest(predicate: ReceiptPredicate): void {
+    const { agreements, receipts, agreementReceipts } = this.#controllers;
+    const agreement = predicate.operationType === 'reconcile.report' ? undefined : agreementReceipts.note(predicate);
+    if (agreement !== undefined) agreements.controller.queue.add(agreement);
+    this.#addInstructed(receipts.note(predicate));
+  }
+
   #addInstructed(id: string | undefined): void {
     if (id === undefined) return;
     const { proposals, disputes } = this.#controllers;

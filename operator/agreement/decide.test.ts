@@ -24,6 +24,7 @@ function seen({ signed = true, deleting, onLedger, otherTerms = false, refused, 
     member: onLedger && { kind: 'Agreement', name, uid: 'u', generation: 3, hash: 'spec', state: 'InForce', ...onLedger },
     otherTerms,
     beginsInMs,
+    endsInMs: 60_000,
     record: onLedger && { agreementId: 'a', version: '1.0', name, state: 'InForce', height: 5, terminatedBy: [] },
     policyHeight: 7,
     refused: refused ? { generation: 3, policyHeight: 7, code: 'NotPermitted', reason: 'only its parties can terminate it' } : undefined,
@@ -65,6 +66,8 @@ describe('status', () => {
     ['refused', { refused: true }, 'Rejected', ['Accepted=False/NotPermitted', 'Ready=False/Refused']],
     ['other terms are in force under its name and uid', { onLedger: {}, otherTerms: true, refused: true }, 'Rejected', ['Accepted=False/NotPermitted', 'Ready=False/Refused']],
     ['deleted while other terms are in force', { deleting: true, onLedger: {}, otherTerms: true, refused: true }, 'Rejected', ['Ready=False/BeingDeleted', 'Removed=False/NotPermitted']],
+    ['deleted before it begins', { deleting: true, onLedger: {}, refused: true, beginsInMs: 5_000 }, 'InForce', ['Ready=False/NotYetValid', 'Removed=False/NotPermitted']],
+    ['deleted as a draft of what was deployed meanwhile', { deleting: true, signed: false, onLedger: {}, otherTerms: true, refused: true }, 'Rejected', ['Ready=False/BeingDeleted', 'Removed=False/NotPermitted']],
     ['deleted in force', { deleting: true, onLedger: {}, refused: true }, 'InForce', ['Ready=True/BeingDeleted', 'Removed=False/NotPermitted']],
   ])('%s', (_name, one, state, conditions) => {
     const found = status(seen(one));
@@ -81,4 +84,24 @@ describe('status', () => {
     expect(status(seen({})).signedBy).toEqual(['bank', 'processor']);
     expect(status(seen({ signed: false })).signedBy).toEqual(['bank']);
   });
+});
+
+describe('whose terms have ended, and are not in the policy set', () => {
+  const ended = (present: object, changes: Partial<SeenAgreement> = {}): SeenAgreement => {
+    const { object, record, ...rest } = seen({ onLedger: {} });
+    return { ...rest, member: undefined, record: { ...record!, state: 'Terminated' }, object: { ...object, status: present }, ...changes };
+  };
+  const refused = { conditions: [{ type: 'Accepted', status: 'False', reason: 'AgreementEnded', message: 'deploy a new version', observedGeneration: 3 }] };
+
+  it('stays as it ended if it was deployed', () => {
+    expect(plan(ended({ height: 5 })).steps).toEqual([]);
+    expect(status(ended({ height: 5 }))).toMatchObject({ state: 'Terminated', height: 5, conditions: [{ status: 'True' }, { status: 'False', reason: 'Terminated' }] });
+  });
+
+  it.each<[string, SeenAgreement, number]>([
+    ['at first', ended({}), 1],
+    ['not once that is refused', ended(refused), 0],
+    ['on a new chain', ended(refused, { record: undefined }), 1],
+    ['not there after its date', ended(refused, { record: undefined, endsInMs: 0 }), 0],
+  ])('is sent %s', (_, one, steps) => expect(plan(one).steps).toHaveLength(steps));
 });

@@ -20,6 +20,8 @@ export interface SeenAgreement {
   refused: Refused | undefined;
   /** ms until its terms begin to hold, 0 or less when they have. */
   beginsInMs: number;
+  /** The same of their end. */
+  endsInMs: number;
 }
 
 export interface AgreementSources {
@@ -45,5 +47,6 @@ export async function gather(
   const { member, policyHeight } = await policies.member('Agreement', object.metadata.name, minHeight);
   const { value: record } = await client.getState<AgreementRecord>(stateKeys.agreement(hash), minHeight === undefined ? {} : { minHeight });
   const otherTerms = member !== undefined && member.hash !== hashOfJson(object.spec) && (await hashOfTerms(client, member, policyHeight)) !== hash;
-  return { object, hash, member, otherTerms, record, policyHeight, refused: refused(policyHeight), beginsInMs: Date.parse(object.spec.terms.validFrom) - now() };
+  const { validFrom, validUntil } = object.spec.terms;
+  return { object, hash, member, otherTerms, record, policyHeight, refused: refused(policyHeight), beginsInMs: Date.parse(validFrom) - now(), endsInMs: Date.parse(validUntil) - now() };
 }

@@ -86,3 +86,11 @@ describe('status', () => {
     expect(found.conditions.find(({ type }) => type === 'Healthy')?.message).toBe(message);
   });
 });
+
+it.each([
+  ['u', /^fixed; delete it; generation 1 stays in force$/],
+  ['former', /^fixed; the ledger has that of another object, with uid former: .* kubectl enc unregister enccluster\//],
+])('names a cure that works for what cannot be changed, where the ledger has uid %s', (uid, message) => {
+  const [accepted] = status(seen({ member: { ...seen().member!, uid }, refused: { generation: 1, policyHeight: 4, code: 'Immutable', reason: 'fixed; delete it' } })).conditions;
+  expect(accepted?.message).toMatch(message);
+});

@@ -50,10 +50,17 @@ function troubles({ validators, stalled, nodes }: SeenEncCluster): string[] {
   ];
 }
 
+/** The ledger's cure, to delete it, does nothing about that of an object which went while no operator ran. */
+function refusedOf({ object: { metadata }, member, refused }: SeenEncCluster): Refused | undefined {
+  if (refused?.code !== 'Immutable' || member === undefined || member.uid === metadata.uid) return refused;
+  const cure = `give it the same, or remove that with an operator's key: kubectl enc unregister enccluster/${metadata.name} (docs/operations/lost-keys.md)`;
+  return { ...refused, reason: `${refused.reason.split(';')[0]}; the ledger has that of another object, with uid ${member.uid}: ${cure}` };
+}
+
 /** The height is that of the last pass: writing status does not call for another one. */
 export function status(seen: SeenEncCluster): StatusPart<EncCluster> {
   const { object, member, chainId, height, validators, nodes } = seen;
-  const refused = seen.refused ?? heldBy(seen);
+  const refused = refusedOf(seen) ?? heldBy(seen);
   const wrong = troubles(seen);
   const health: ConditionInput =
     wrong.length > 0

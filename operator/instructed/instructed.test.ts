@@ -20,12 +20,12 @@ import { createMetrics } from '../runtime/metrics.js';
 import { MemoryChain } from '../testing/memoryChain.js';
 import { disputeParts } from './disputeParts.js';
 import { instructedKind, type Instructed, type SeenInstructed } from './instructedKind.js';
-import { LatestReceipts } from './latestReceipts.js';
+import { LatestReceipts } from '../ledger/latestReceipts.js';
 import { proposalParts } from './proposalParts.js';
 
 let ledger: GovernedChain;
 let client: MemoryChain;
-const latest = new LatestReceipts();
+const latest = new LatestReceipts(['Proposal', 'Dispute']);
 beforeEach(() => {
   ledger = new GovernedChain();
   client = new MemoryChain(ledger);

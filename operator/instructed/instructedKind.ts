@@ -6,7 +6,7 @@ import type { Refused } from '../ledger/refusalMemory.js';
 import { quiet, transaction, type Plan, type Step } from '../reconcile/plan.js';
 import { REFUSAL_STANDS_MS } from '../reconcile/registration.js';
 import type { ResourceKind, StatusPart } from '../reconcile/resourceReconciler.js';
-import type { LatestReceipts } from './latestReceipts.js';
+import type { LatestReceipts } from '../ledger/latestReceipts.js';
 
 export type Instructed = Proposal | Dispute;
 

@@ -143,3 +143,31 @@ describe('where a vote has put the text', () => {
     expect(status(held, {})).toMatchObject({ state: 'Refused', conditions: [{ type: 'Ready', status: 'False' }, { type: 'Removed', reason: 'GovernedByVote' }] });
   });
 });
+
+describe('an exception that was refused', () => {
+  const shown = (reason: string, leftMs: number, observedGeneration = 2, changes: Parameters<typeof seen>[0] = {}) => {
+    const one = seen({ kind: 'PolicyException', leftMs, onLedger: ['u', 1], ...changes });
+    Object.assign(one.object, { status: { conditions: [{ type: 'Accepted', status: 'False', reason, message: 'it is not so; generation 1 stays in force', observedGeneration }] } });
+    return one;
+  };
+
+  it.each<[string, SeenPolicyObject, string[]]>([
+    ['as too long does not begin when little of it is left', shown('TooLong', 5_000), []],
+    ['as too long is sent when it is edited', shown('TooLong', 5_000, 1), ['exception.put']],
+    ['as too long can be deleted', shown('TooLong', 5_000, 2, { deleting: true }), ['exception.remove']],
+    ['as past is not sent again', shown('Expired', 0), []],
+    ['as a late transaction is', shown('Expired', 5_000), ['exception.put']],
+    ['for its approvals is', shown('NotApproved', 5_000), ['exception.put']],
+  ])('%s', (_, one, sent) => expect(plan(one).steps.flatMap((step) => (step.do === 'transaction' ? [step.type] : []))).toEqual(sent));
+
+  it.each<[string, number, string]>([
+    ['u', 1, 'it is not so; generation 1 stays in force'],
+    ['u', 0, 'it is not so'],
+    ['former', 1, 'it is not so; generation 1 of a former object of this name stays in force until it expires, or you delete this one'],
+    ['former', 0, 'it is not so'],
+  ])('says what is in force where the ledger has uid %s for %i ms more', (uid, memberLeftMs, message) => {
+    expect(status({ ...shown('TooLong', 5_000, 2, { onLedger: [uid, 1] }), memberLeftMs }, {})).toMatchObject({ state: 'Refused', conditions: [{ reason: 'TooLong', message }, { message }] });
+  });
+
+  it('is looked at when what is in force ends', () => expect(plan({ ...shown('TooLong', 9_000), memberLeftMs: 5_000 }).againMs).toBe(5_000));
+});

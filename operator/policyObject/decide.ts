@@ -3,7 +3,7 @@ import type { ConditionInput } from '../../api/conditions.js';
 import type { PolicyException, PolicyExceptionStatus } from '../../api/index.js';
 import { ledgerGeneration } from '../ledger/ledgerGeneration.js';
 import { quiet, transaction, until, type Plan } from '../reconcile/plan.js';
-import { isInSync, planRegistration, registrationConditions, type Registration } from '../reconcile/registration.js';
+import { isInSync, KEPT, lastingRefusal, planRegistration, registrationConditions, type Registration } from '../reconcile/registration.js';
 import type { StatusPart } from '../reconcile/resourceReconciler.js';
 import type { SeenPolicyObject } from './gather.js';
 
@@ -33,22 +33,34 @@ function onLedgerOf({ object, hash, member, isOfVote, yields, refused }: SeenPol
   return isInSync(object, member) || (deletionTimestamp !== undefined && refused?.code === 'GovernedByVote') ? undefined : member;
 }
 
-function refusedOf({ object: { kind, metadata }, hash, member, yields, policyHeight, refused }: SeenPolicyObject): SeenPolicyObject['refused'] {
-  if (!yields || member?.hash === hash || metadata.deletionTimestamp !== undefined) return refused;
+/** An exception that was too long would be taken by itself once little of it is left: a glass would break hours after the emergency. */
+const lastingOf = ({ object, member, leftMs = 1, policyHeight }: SeenPolicyObject) => (isInSync(object, member) ? undefined : lastingRefusal(object, leftMs > 0 ? ['TooLong'] : ['TooLong', 'Expired'], policyHeight));
+
+function refusedOf(seen: SeenPolicyObject): SeenPolicyObject['refused'] {
+  const { object: { kind, metadata }, hash, member, yields, policyHeight, refused } = seen;
+  if (!yields || member?.hash === hash || metadata.deletionTimestamp !== undefined) return refused ?? lastingOf(seen);
   const cure = "If that is of another cluster on this chain, rename one of them; if not, restart the operator, and see whether its key is abused (docs/operations/lost-keys.md)";
   return { generation: ledgerGeneration(metadata), policyHeight, code: 'NameTaken', reason: `another ${kind} ${metadata.name}, with uid ${member?.uid} and another spec, was put in force again in place of this one. ${cure}` };
 }
 
 export function plan(seen: SeenPolicyObject): Plan {
-  const { object, member, awaits, leftMs = 0 } = seen;
+  const { object, member, awaits, leftMs = 0, memberLeftMs = 0 } = seen;
   if (awaits !== undefined && member?.uid === object.metadata.uid) return quiet(`it stays in force until the ledger has answered ${awaits}`, AWAITED_EVERY_MS);
-  return until(leftMs, planRegistration({ object, onLedger: onLedgerOf(seen), refused: refusedOf(seen), ...transactions(seen) }));
+  return until(memberLeftMs, until(leftMs, planRegistration({ object, onLedger: onLedgerOf(seen), refused: refusedOf(seen), ...transactions(seen) })));
 }
 
 /** Of an exception that the ledger has. */
 function withoutEffect({ leftMs = 1, unapproved = [] }: SeenPolicyObject): Omit<ConditionInput, 'type'> | undefined {
   if (leftMs <= 0) return { status: 'False', reason: 'Expired', message: 'spec.expiresAt is past: delete it, or give it a later date and have it signed again' };
   return unapproved.length === 0 ? undefined : { status: 'False', reason: 'TargetChanged', message: unapproved.join('. ') };
+}
+
+/** With a refusal, what is told to be in force instead: of an exception, only what has not expired, but also that of a former object. */
+function toldWith({ object, memberLeftMs, yields }: SeenPolicyObject, onLedger: SeenPolicyObject['member'], refused: SeenPolicyObject['refused']): Pick<Registration, 'onLedger' | 'refused' | 'hasEnded'> {
+  if (!refused || !onLedger || memberLeftMs === undefined || object.metadata.deletionTimestamp !== undefined) return { onLedger, refused };
+  if (onLedger.uid === object.metadata.uid) return { onLedger, refused, hasEnded: memberLeftMs <= 0 };
+  if (yields || memberLeftMs <= 0) return { onLedger, refused };
+  return { onLedger, refused: { ...refused, reason: `${refused.reason}${KEPT}${onLedger.generation} of a former object of this name stays in force until it expires, or you delete this one` } };
 }
 
 /** They all have the same status; only exceptions expire. */
@@ -60,7 +72,7 @@ export function status(seen: SeenPolicyObject, present: PolicyExceptionStatus): 
   // One that is still to come is of a former chain.
   const since = Math.min(known ?? policyHeight, policyHeight);
   const beingDeleted = object.metadata.deletionTimestamp !== undefined && member?.uid === object.metadata.uid;
-  const conditions = registrationConditions({ object, onLedger: member, refused }, `in force since policy height ${since}`);
+  const conditions = registrationConditions({ object, ...toldWith(seen, member, refused) }, `in force since policy height ${since}`);
   const idle = inSync ? withoutEffect(seen) : undefined;
   return {
     state: idle?.reason === 'Expired' ? 'Expired' : inSync || beingDeleted ? 'Active' : refused ? 'Refused' : 'Pending',

@@ -26,6 +26,8 @@ export interface SeenPolicyObject<R extends PolicyObject = PolicyObject> {
   refused: Refused | undefined;
   /** Of a PolicyException: ms until it ends, 0 or less when it has. */
   leftMs?: number;
+  /** The same of the member, which may be of an older spec. */
+  memberLeftMs?: number;
   /** Of a PolicyException: for which targets it does nothing as they are now, and why. */
   unapproved?: string[];
 }
@@ -37,6 +39,11 @@ export interface PolicyObjectSources {
   policySet: () => PolicySet;
 }
 
+function ofException({ metadata, spec }: PolicyException, set: PolicySet, now: number): Pick<SeenPolicyObject, 'leftMs' | 'memberLeftMs' | 'unapproved'> {
+  const held = set.exceptions?.find(({ name }) => name === metadata.name);
+  return { leftMs: Date.parse(spec.expiresAt) - now, ...(held ? { memberLeftMs: Date.parse(held.spec.expiresAt) - now } : {}), unapproved: missingApprovals(set, spec, 'this exception does nothing there') };
+}
+
 export async function gather<R extends PolicyObject>(
   { policies, now, policySet }: PolicyObjectSources,
   object: R,
@@ -44,7 +51,7 @@ export async function gather<R extends PolicyObject>(
   minHeight?: number,
 ): Promise<SeenPolicyObject<R>> {
   const { member, policyHeight } = await policies.member(object.kind, object.metadata.name, minHeight);
-  const left = object.kind === 'PolicyException' ? { leftMs: Date.parse(object.spec.expiresAt) - now(), unapproved: missingApprovals(policySet(), object.spec, 'this exception does nothing there') } : {};
+  const left = object.kind === 'PolicyException' ? ofException(object, policySet(), now()) : {};
   const isOfVote = member !== undefined && member.uid !== object.metadata.uid && (await policies.isGoverned(member));
   return { object, hash: hashOfJson(object.spec), member, isOfVote, policyHeight, refused: refused(policyHeight), ...left };
 }

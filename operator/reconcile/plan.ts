@@ -29,7 +29,7 @@ export interface Plan {
 
 export const quiet = (why: string, againMs?: number): Plan => ({ steps: [], why, ...(againMs === undefined ? {} : { againMs }) });
 /** Looks again when so many ms are over, if they are not yet: nothing else tells of a date. */
-export const until = (leftMs: number, plan: Plan): Plan => (leftMs > 0 ? { againMs: Math.min(DAY_MS, Math.max(SECOND_MS, leftMs)), ...plan } : plan);
+export const until = (leftMs: number, plan: Plan): Plan => (leftMs > 0 ? { ...plan, againMs: Math.min(plan.againMs ?? DAY_MS, Math.max(SECOND_MS, leftMs)) } : plan);
 export const transaction = <T extends TransactionType>(type: T, payload: Payloads[T]) =>
   ({ do: 'transaction', type, payload }) as unknown as TransactionStep;
 

@@ -1,5 +1,6 @@
 // The decision that all registered kinds share: hold the object, put its newest generation on the ledger, remove it before it is let go.
 import type { ConditionInput } from '../../api/conditions.js';
+import type { Condition } from '../../api/index.js';
 import { GENERATION_OFFSET, GROUP } from '../../api/labels.js';
 import { ledgerGeneration, MAX_OFFSET } from '../ledger/ledgerGeneration.js';
 import type { Refused } from '../ledger/refusalMemory.js';
@@ -14,6 +15,8 @@ export interface Registration {
   object: KubeObject;
   /** uid and generation as the ledger has them. */
   onLedger: { uid: string; generation: number } | undefined;
+  /** What the ledger has is past its date. */
+  hasEnded?: boolean;
   refused: Refused | undefined;
   put: TransactionStep;
   remove: TransactionStep | TransactionStep[];
@@ -35,6 +38,16 @@ export function planRegistration({ object, onLedger, refused, put, remove }: Reg
   return { steps: [...hold, put], why: 'the ledger does not have this generation' };
 }
 
+/** What follows a refusal's reason where an older generation is in force begins so. */
+export const KEPT = '; generation ';
+
+/** The refusal of this generation as its status has it, if its code is one of these: neither time, nor other policies, nor a restart have it sent again. */
+export function lastingRefusal({ metadata, status }: KubeObject & { status?: { conditions?: Condition[] } }, codes: readonly string[], policyHeight: number): Refused | undefined {
+  const found = status?.conditions?.find(({ type, reason, observedGeneration }) => type === 'Accepted' && observedGeneration === metadata.generation && codes.includes(reason));
+  if (!found || metadata.deletionTimestamp !== undefined) return undefined;
+  return { generation: ledgerGeneration(metadata), policyHeight, code: found.reason, reason: found.message.split(KEPT)[0]! };
+}
+
 /** To follow the refusal's reason; empty where no restore explains that. */
 export function cureAfterRestore({ kind = '', metadata: { name, namespace } }: KubeObject, onLedger: Registration['onLedger'], { code, generation }: Refused): string {
   if (code !== 'StaleGeneration' && code !== 'GenerationConflict') return '';
@@ -46,10 +59,10 @@ export function cureAfterRestore({ kind = '', metadata: { name, namespace } }: K
 }
 
 /** Accepted: the ledger took this generation. Ready: it is in force. */
-export function registrationConditions({ object, onLedger, refused }: Omit<Registration, 'put' | 'remove'>, where: string): ConditionInput[] {
+export function registrationConditions({ object, onLedger, hasEnded, refused }: Omit<Registration, 'put' | 'remove'>, where: string): ConditionInput[] {
   if (object.metadata.deletionTimestamp !== undefined) return deletionConditions({ object, onLedger, refused });
   if (refused) {
-    const kept = onLedger && onLedger.uid === object.metadata.uid && refused.code !== 'GovernedByVote' ? `; generation ${onLedger.generation} stays in force` : '';
+    const kept = onLedger && !hasEnded && onLedger.uid === object.metadata.uid && refused.code !== 'GovernedByVote' ? `${KEPT}${onLedger.generation} stays in force` : '';
     const message = `${refused.reason}${kept}${cureAfterRestore(object, onLedger, refused)}`;
     return [
       { type: 'Accepted', status: 'False', reason: refused.code, message },

@@ -45,6 +45,12 @@ it('is sent again after a while, though no policy changes', async () => {
   expect(await reconciler.reconcile('p')).toEqual({ receiptId: 't', againMs: REFUSAL_STANDS_MS });
 });
 
+it('is sent again at once where a policy changed while it waited for the ledger', async () => {
+  const { reconciler, policies } = stand();
+  vi.spyOn(policies, 'member').mockResolvedValueOnce({ member: undefined, policyHeight: 6 });
+  expect(await reconciler.reconcile('p')).toMatchObject({ againMs: 0 });
+});
+
 it('does not speak of another one of its name that was made since', async () => {
   const { object, reconciler, puts } = stand();
   await reconciler.reconcile('p');

@@ -80,6 +80,9 @@ const shortened = (message: string): string => (message.length <= 1_000 ? messag
 const isReadyAt = (generation: number | undefined, { observedGeneration, conditions = [] }: CommonStatus): boolean =>
   observedGeneration === generation && conditions.some(({ type, status }) => type === 'Ready' && status === 'True');
 
+/** A change of the policy set calls for a pass only over what was refused by then. */
+const afterRefusal = ({ againMs = REFUSAL_STANDS_MS }: Plan, policiesChanged: boolean): PassResult => ({ againMs: policiesChanged ? 0 : againMs });
+
 export class ResourceReconciler<R extends Resource, Seen> implements Reconciler {
   readonly #memory = boundedCache<Memory>(20_000);
   /** Uids of those whose release has a receipt: only the finalizer is left, or a copy that the watch has yet to take away. */
@@ -142,10 +145,11 @@ export class ResourceReconciler<R extends Resource, Seen> implements Reconciler 
     const { outcome, receipt } = await this.hands.journal.during((page) => this.#act(key, object, plan, { policyHeight, isNew, page }));
     memory.urgent = undefined;
     if (outcome.released) return { ...this.#forget(key, object), ...again };
-    await this.#writeStatus(object, await this.kind.gather(object, refused, outcome.results.at(-1)?.height));
+    const after = await this.kind.gather(object, refused, outcome.results.at(-1)?.height);
+    await this.#writeStatus(object, after);
     if (!receipt) return { quiet: 'everything was as wanted', ...again };
     await this.#tell(object, outcome);
-    return { receiptId: receipt.id, ...(outcome.refused ? { againMs: REFUSAL_STANDS_MS } : {}), ...again };
+    return { receiptId: receipt.id, ...(outcome.refused ? afterRefusal(plan, after.policyHeight !== policyHeight) : again) };
   }
 
   async #act(key: string, object: R, plan: Plan, { policyHeight, isNew, page }: Pass): Promise<{ outcome: Outcome; receipt?: ReceiptReference }> {
