@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { parseObjectName } from './objectKinds.js';
+import { isObject, parseObjectName } from './objectKinds.js';
 
 describe('parseObjectName', () => {
   it.each([
@@ -15,6 +15,11 @@ describe('parseObjectName', () => {
     ['validatingwebhookconfiguration/enc-mainnet', { kind: 'ValidatingWebhookConfiguration', name: 'enc-mainnet' }],
     ['mutatingwebhookconfiguration/enc-mainnet', { kind: 'MutatingWebhookConfiguration', name: 'enc-mainnet' }],
   ])('reads %s', (text, expected) => expect(parseObjectName(text, 'shop')).toEqual(expected));
+
+  it.each(['', 'shop'])('takes a flow to be in the namespace "%s" that is given', (namespace) => {
+    expect(parseObjectName('flow/f', namespace)).toEqual({ kind: 'Flow', name: 'f', namespace: namespace || undefined });
+    expect(['Flow', 'Pod', 'Node'].map((kind) => isObject({ kind, namespace, name: 'f' }))).toEqual([true, namespace !== '', namespace === '']);
+  });
 
   it.each([
     ['cart', /"cart" is no kind; write KIND\/NAME with one of pod/],

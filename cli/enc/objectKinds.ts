@@ -11,7 +11,8 @@ export interface ObjectName {
 
 interface KindWords {
   kind: string;
-  namespaced: boolean;
+  /** A flow has the namespace of its source, if that has one. */
+  namespaced: boolean | 'maybe';
   words: readonly string[];
 }
 const KINDS: readonly KindWords[] = [
@@ -36,6 +37,7 @@ const KINDS: readonly KindWords[] = [
   { kind: 'PersonalName', namespaced: true, words: ['personalname', 'personalnames'] },
   { kind: 'Namespace', namespaced: false, words: ['namespace', 'namespaces', 'ns'] },
   { kind: 'Account', namespaced: false, words: ['account', 'accounts'] },
+  { kind: 'Flow', namespaced: 'maybe', words: ['flow', 'flows'] },
   { kind: 'Slash', namespaced: false, words: ['slash', 'slashes'] },
 ];
 
@@ -44,7 +46,7 @@ const isName = (text: string): boolean => OBJECT_NAME.test(text) || isPersonalCo
 
 /** Whether there can be such an object; `namespace` is '' of kinds without one. */
 export const isObject = ({ kind, namespace, name }: Required<ObjectName>): boolean =>
-  isName(name) && KINDS.some((known) => known.kind === kind && (known.namespaced ? isNamespace(namespace) : namespace === ''));
+  isName(name) && KINDS.some((known) => known.kind === kind && (namespace === '' ? known.namespaced !== true : known.namespaced !== false && isNamespace(namespace)));
 
 /** As kubectl get -o name prints them after a kind: ours, and those of Kubernetes. */
 const GROUP = /\.(enc\.metanode\.io|[a-z]+\.k8s\.io)$/;
@@ -62,7 +64,8 @@ export function parseObjectName(text: string, namespace: string, others: readonl
   const [word = ''] = text.split('/');
   const found = KINDS.find(({ words }) => words.includes(word.toLowerCase().replace(GROUP, '')));
   if (!found) throw new CliError(`"${text}": "${word}" is no kind; write KIND/NAME with one of ${[...others, ...KINDS.map(({ words }) => words[0])].join(', ')}`);
-  return { kind: found.kind, name: nameIn(text), ...(found.namespaced ? { namespace } : {}) };
+  const hasNamespace = found.namespaced === 'maybe' ? namespace !== '' : found.namespaced;
+  return { kind: found.kind, name: nameIn(text), ...(hasNamespace ? { namespace } : {}) };
 }
 
 export const showObject = ({ kind, namespace, name }: { kind: string; namespace?: string; name: string }): string =>

@@ -334,6 +334,18 @@ it('tells pods apart by where they say that they send data, if an expression may
   expect(JSON.stringify(policies.get('payments/enc-flows-restricted-eu')!.spec)).not.toContain('"US"');
 });
 
+it('closes nothing for pods that run because of one that has ended', async () => {
+  const set = aPolicySet({ rules: [aTrafficRule('for-an-hour', { light: 'Yellow', obligations: [{ type: 'expire', parameters: { after: '1h' } }] })] });
+  const { reconciler, running, policies } = start(set, { old: someFacts({ time: NOON - 7_200_000 }), new: someFacts({ time: NOON }) });
+  vi.setSystemTime(NOON);
+  const opensUs = async (pod: Pod) => {
+    running.put(pod);
+    await reconciler.reconcile('payments');
+    return JSON.stringify(policies.get('payments/enc-flows-restricted-eu')!.spec).includes('"US"');
+  };
+  expect([await opensUs({ ...runs('old'), status: { phase: 'Succeeded' } }), await opensUs(runs('new')), await opensUs(runs('old'))]).toEqual([false, true, false]);
+});
+
 it('keeps flows closed while it does not remember what runs, as after a start', async () => {
   const { reconciler, running, policies } = start(aPolicySet(), { restricted: someFacts({ time: NOON }) }, false);
   running.put(runs('restricted'));

@@ -221,11 +221,16 @@ export class NetworkReconciler implements Reconciler {
     // Nothing is awaited from here on: a pod that the gate has let through is among these.
     const book = this.#bookOf(set);
     const groups = new Map<string, Questions>();
-    for (const pod of running.inNamespace(namespace)) {
+    const pods = running.inNamespace(namespace);
+    const goingOn = new Set<string>();
+    for (const pod of [...pods.filter((one) => !isOver(one)), ...pods.filter(isOver)]) {
       const admitted = admissions.known(pod.metadata.uid);
       if (!admitted?.data || !admitted.pod) continue;
       const { classification, sourceRegion } = admitted.data;
       const key = `${classification}/${sourceRegion}`;
+      // What has ended, and is kept, closes nothing for those that run; alone, it keeps their NetworkPolicy.
+      if (!isOver(pod)) goingOn.add(key);
+      else if (goingOn.has(key)) continue;
       const entry = groups.get(key) ?? { group: { classification, sourceRegion }, questions: new Map<string, Question>() };
       for (const facts of book.askedBy(pod, admitted)) {
         const text = book.of(facts);
