@@ -182,7 +182,8 @@ export class Operator {
     this.#sampler.start();
     const lookOverPods = () => {
       void this.#sweep();
-      this.options.metrics.agreementExpiry.set((firstUncovered(client.policySet(), books.admissions.all(), client.head().timestamp) ?? 0) / 1_000);
+      const covered = [...this.#running.all()].flatMap((pod) => (isOver(pod) ? [] : (books.admissions.known(pod.metadata.uid) ?? [])));
+      this.options.metrics.agreementExpiry.set((firstUncovered(client.policySet(), covered, client.head().timestamp) ?? 0) / 1_000);
     };
     this.#firstSweeps = FIRST_SWEEPS_MS.map((ms) => setTimeout(lookOverPods, ms));
     this.#sweeping = setInterval(() => {

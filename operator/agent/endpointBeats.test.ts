@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { ChainError } from '../../chain/client/chainError.js';
 import { economyGenesis } from '../../chain/ledger/testing/economyWorld.js';
 import { ReadyChain } from '../../chain/ledger/testing/readyChain.js';
@@ -196,6 +196,20 @@ describe('who serves a service', () => {
     agent.changed();
     await soon(() => expect(client.statements().filter(({ operationType }) => operationType === 'endpoint.beat').length).toBeGreaterThan(1));
     expect(client.statements().filter(({ code }) => code === 'BadEndpoint')).toHaveLength(1);
+  });
+
+  it.each([['BadEndpoint', 2], ['Removed', 1]])('that was refused as %s is told %i times in a minute', async (code, times) => {
+    const submit = client.submit.bind(client);
+    const refused = vi.fn(async () => ({ finalised: async () => ({ outcome: 'refused', code, reason: 'no' }) }) as never);
+    vi.spyOn(client, 'submit').mockImplementation((type, payload, options) => (type === 'endpoint.put' && JSON.stringify(payload).includes(url(2)) ? refused() : submit(type, payload, options)));
+    const beats = () => client.statements().filter(({ operationType }) => operationType === 'endpoint.beat').length;
+    start();
+    await soon(() => expect(beats()).toBeGreaterThan(0));
+    const [now, before] = [performance.now.bind(performance), beats()];
+    const clock = vi.spyOn(performance, 'now').mockImplementation(() => now() + 60_000);
+    onTestFinished(() => clock.mockRestore());
+    await soon(() => expect(beats()).toBeGreaterThan(before + 1));
+    expect(refused).toHaveBeenCalledTimes(times);
   });
 
   it('is served on, whatever the agent of another node offers', async () => {

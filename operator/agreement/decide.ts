@@ -20,7 +20,7 @@ const stateOf = (seen: SeenAgreement) => (isDeployed(seen) ? seen.member!.state 
 /** Terms that have ended never begin again; on a new chain those that were terminated can. */
 function refusedOf({ object, record, refused, policyHeight, endsInMs }: SeenAgreement): SeenAgreement['refused'] {
   const haveEnded = record ? record.state !== 'InForce' : endsInMs <= 0;
-  return refused ?? (haveEnded ? lastingRefusal(object, ['AgreementEnded'], policyHeight) : undefined);
+  return refused ?? (haveEnded ? lastingRefusal(object, (code) => code === 'AgreementEnded', policyHeight) : undefined);
 }
 
 /** What the ledger keeps of a deployed agreement does not change with its object, except that the generation is noted while it is in force. */

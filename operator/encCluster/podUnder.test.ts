@@ -11,7 +11,7 @@ it.each([['eu', undefined], ['us', 'payments/web'], [undefined, 'payments/web']]
   expect(podUnder('eu', { ...sources, clusterRef: () => named })).toBe(held);
 });
 
-it('is held neither by the pods of another EncCluster nor by one that has no node', () => {
+it('is held neither by the pods of another EncCluster nor by one that has no node or has ended', () => {
   expect(podUnder('us', { ...sources, clusterRef: () => undefined })).toBeUndefined();
-  expect(podUnder('eu', { ...sources, running: { ...sources.running, inNamespace: () => [{ ...pod, spec: {} }] }, clusterRef: () => undefined })).toBeUndefined();
+  expect(podUnder('eu', { ...sources, running: { ...sources.running, inNamespace: () => [{ ...pod, spec: {} }, { ...pod, status: { phase: 'Succeeded' } }] }, clusterRef: () => undefined })).toBeUndefined();
 });

@@ -3,6 +3,7 @@ import type { Pod } from '../../kube/kubeObject.js';
 import { enforcingCluster } from '../../policy/enforcingCluster.js';
 import type { PolicySet } from '../../policy/types.js';
 import type { RunningPods } from '../enforcement/runningPods.js';
+import { isOver } from '../scheduler/decide.js';
 
 interface Sources {
   set: PolicySet;
@@ -16,7 +17,7 @@ interface Sources {
 export function podUnder(cluster: string, { set, running, namespaceLabels, clusterRef }: Sources): string | undefined {
   for (const name of running.namespaces()) {
     if (enforcingCluster(set, { name, labels: namespaceLabels(name) ?? {} }) !== cluster) continue;
-    const pod = running.inNamespace(name).find((one) => one.spec.nodeName !== undefined && clusterRef(one) !== cluster);
+    const pod = running.inNamespace(name).find((one) => one.spec.nodeName !== undefined && !isOver(one) && clusterRef(one) !== cluster);
     if (pod) return `${name}/${pod.metadata.name}`;
   }
   return undefined;

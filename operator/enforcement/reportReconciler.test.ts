@@ -38,6 +38,17 @@ it('has no failures any more when the last pod is gone', async () => {
   expect(failures().slice(1)).toEqual([0]);
 });
 
+it('tells of a pod that has failed until another has its place', async () => {
+  const { reconciler, failures, running } = violating();
+  const evicted = running.get('p')!;
+  running.put({ ...evicted, status: { phase: 'Failed' } });
+  await reconciler.reconcile(KEY);
+  running.put({ ...evicted, metadata: { ...evicted.metadata, uid: 'q' } });
+  running.setJudged('q', { pod: 'shop-2', judgement: judge(aPolicySet({ policies: [] }), { facts: someFacts({ data: { ...someFacts().data!, destinationRegions: ['EU'] } }), region: 'EU', time: NOON }) });
+  await reconciler.reconcile(KEY);
+  expect(failures()).toEqual([2, 0]);
+});
+
 it('is written again, at once and a minute later, after a write whose answer was lost', async () => {
   const { reconciler, failures, api, running } = violating();
   const failing = running.judged('p')!;

@@ -57,7 +57,7 @@ export class ReportReconciler implements Reconciler {
   async reconcile(key: string): Promise<PassResult> {
     const [namespace = '', kind = '', name = ''] = key.split('/');
     const pods = this.running.ofSubject(key);
-    const judged = pods.flatMap(({ metadata: { uid } }) => this.running.judged(uid) ?? []).toSorted((a, b) => (a.pod < b.pod ? -1 : 1));
+    const judged = this.#judgedOf(pods).toSorted((a, b) => (a.pod < b.pod ? -1 : 1));
     const subject = this.#subject({ namespace, kind, name }, pods, judged);
     if (!subject || judged.length === 0) return this.#ended(key, pods.length);
     const isClean = kind !== 'Workload' && !this.#written.has(key) && judged.every(hasNothingToReport);
@@ -70,6 +70,13 @@ export class ReportReconciler implements Reconciler {
     if (await this.#write(dated(report, since), isClean).catch((error: unknown) => this.#failed(key, subject, error))) return this.#wrote(key, { subject, hash, since }, report);
     if (isClean) this.#without.add(key);
     return { quiet: isClean ? NO_REPORT : 'PolicyReports are not defined here: apply config/crds' };
+  }
+
+  /** One that has failed, as when it was evicted, is left out where another has taken its place. */
+  #judgedOf(pods: readonly Pod[]): Judged[] {
+    const of = (some: readonly Pod[]) => some.flatMap(({ metadata: { uid } }) => this.running.judged(uid) ?? []);
+    const present = of(pods.filter(({ status }) => status?.phase !== 'Failed'));
+    return present.length > 0 ? present : of(pods);
   }
 
   /** For how much longer the report is taken to have this hash. */

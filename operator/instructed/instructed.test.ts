@@ -12,6 +12,7 @@ import { signedDispute, signedProposal, type Vote } from '../../chain/ledger/tes
 import { keyOf } from '../../chain/ledger/testing/testGenesis.js';
 import type { ReceiptPredicate } from '../../receipts/types.js';
 import { ChainWriter } from '../ledger/chainWriter.js';
+import { LatestReceipts } from '../ledger/latestReceipts.js';
 import type { Refused } from '../ledger/refusalMemory.js';
 import { carryOut } from '../reconcile/carryOut.js';
 import type { ResourceKind } from '../reconcile/resourceReconciler.js';
@@ -20,7 +21,6 @@ import { createMetrics } from '../runtime/metrics.js';
 import { MemoryChain } from '../testing/memoryChain.js';
 import { disputeParts } from './disputeParts.js';
 import { instructedKind, type Instructed, type SeenInstructed } from './instructedKind.js';
-import { LatestReceipts } from '../ledger/latestReceipts.js';
 import { proposalParts } from './proposalParts.js';
 
 let ledger: GovernedChain;
@@ -87,6 +87,17 @@ describe('a Proposal', () => {
   it('is accepted once another object has brought all of it to the chain', async () => {
     await pass(kind(), proposal());
     expect((await pass(kind(), proposal(), { generation: 1, policyHeight: 0, code: 'Stale', reason: 'sign anew' })).conditions[0]).toBe('Accepted=True/Finalised');
+  });
+
+  it('that was refused does not begin by itself later, but when it is edited', async () => {
+    const object = proposal();
+    const shown = async (refused?: Refused) => kind().status(await kind().gather(object, () => refused), {}).conditions[0]!;
+    const accepted = await shown({ generation: 1, policyHeight: 0, code: 'InsufficientFunds', reason: 'no money' });
+    Object.assign(object, { metadata: { ...object.metadata, generation: 1 }, status: { conditions: [{ ...accepted, observedGeneration: 1 }] } });
+    expect(await pass(kind(), object)).toMatchObject({ sent: [], status: { state: 'Refused' } });
+    expect([await shown(), accepted.message]).toEqual([accepted, expect.stringMatching(/^no money\. It is not sent again/)]);
+    object.metadata.generation = 2;
+    expect(await pass(kind(), object)).toMatchObject({ sent: ['Proposed'] });
   });
 
   it('one that the ledger refuses is shown as refused, and its votes are not sent', async () => {

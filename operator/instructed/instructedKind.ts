@@ -2,11 +2,11 @@
 import type { Dispute, Proposal, ReceiptReference } from '../../api/index.js';
 import type { ChainClient } from '../../chain/client/types.js';
 import { instructionKey, type SignedInstruction } from '../../chain/instructionTypes.js';
+import type { LatestReceipts } from '../ledger/latestReceipts.js';
 import type { Refused } from '../ledger/refusalMemory.js';
 import { quiet, transaction, type Plan, type Step } from '../reconcile/plan.js';
-import { REFUSAL_STANDS_MS } from '../reconcile/registration.js';
+import { lastingRefusal, REFUSAL_STANDS_MS } from '../reconcile/registration.js';
 import type { ResourceKind, StatusPart } from '../reconcile/resourceReconciler.js';
-import type { LatestReceipts } from '../ledger/latestReceipts.js';
 
 export type Instructed = Proposal | Dispute;
 
@@ -61,7 +61,9 @@ export function instructedKind<R extends Instructed, Record>(
       const { value: record } = await client.getState<Record>(parts.key(id), at);
       const all = parts.instructions(chainId, object.spec);
       const carried = await Promise.all(all.map(async ({ signer }) => (await client.getState<{ serial: number }>(instructionKey(id, signer), at)).value?.serial ?? 0));
-      return { object, id, record, waiting: all.filter(({ serial }, index) => serial > carried[index]!), policyHeight, refused: refused(policyHeight) };
+      // Or it would begin by itself when a balance has changed, long after it was wanted.
+      const lasting = record ? undefined : lastingRefusal(object, () => true, policyHeight);
+      return { object, id, record, waiting: all.filter(({ serial }, index) => serial > carried[index]!), policyHeight, refused: refused(policyHeight) ?? lasting };
     },
     plan: (seen) => planInstructed(parts, seen),
     status: (seen) => parts.status(seen),

@@ -34,7 +34,7 @@ function onLedgerOf({ object, hash, member, isOfVote, yields, refused }: SeenPol
 }
 
 /** An exception that was too long would be taken by itself once little of it is left: a glass would break hours after the emergency. */
-const lastingOf = ({ object, member, leftMs = 1, policyHeight }: SeenPolicyObject) => (isInSync(object, member) ? undefined : lastingRefusal(object, leftMs > 0 ? ['TooLong'] : ['TooLong', 'Expired'], policyHeight));
+const lastingOf = ({ object, member, leftMs = 1, policyHeight }: SeenPolicyObject) => (isInSync(object, member) ? undefined : lastingRefusal(object, (code) => code === 'TooLong' || (code === 'Expired' && leftMs <= 0), policyHeight));
 
 function refusedOf(seen: SeenPolicyObject): SeenPolicyObject['refused'] {
   const { object: { kind, metadata }, hash, member, yields, policyHeight, refused } = seen;

@@ -41,9 +41,9 @@ export function planRegistration({ object, onLedger, refused, put, remove }: Reg
 /** What follows a refusal's reason where an older generation is in force begins so. */
 export const KEPT = '; generation ';
 
-/** The refusal of this generation as its status has it, if its code is one of these: neither time, nor other policies, nor a restart have it sent again. */
-export function lastingRefusal({ metadata, status }: KubeObject & { status?: { conditions?: Condition[] } }, codes: readonly string[], policyHeight: number): Refused | undefined {
-  const found = status?.conditions?.find(({ type, reason, observedGeneration }) => type === 'Accepted' && observedGeneration === metadata.generation && codes.includes(reason));
+/** The refusal of this generation as its status has it, if its code is one that lasts: neither time, nor other policies, nor a restart have it sent again. */
+export function lastingRefusal({ metadata, status }: KubeObject & { status?: { conditions?: Condition[] } }, lasts: (code: string) => boolean, policyHeight: number): Refused | undefined {
+  const found = status?.conditions?.find(({ type, status: value, reason, observedGeneration }) => type === 'Accepted' && value === 'False' && observedGeneration === metadata.generation && lasts(reason));
   if (!found || metadata.deletionTimestamp !== undefined) return undefined;
   return { generation: ledgerGeneration(metadata), policyHeight, code: found.reason, reason: found.message.split(KEPT)[0]! };
 }

@@ -306,6 +306,7 @@ describe('status', () => {
       { child: 'ours', state: 'Running', pods: [{ ...ready, metadata: { ...ready.metadata, labels: { [RUNTIME_LABELS.cut]: 'true' } } }] },
       { state: 'Running', message: 'pod p is cut off from the network: kubectl enc explain pod/p says why', ready: 'False/CutOff' },
     ],
+    ['beside one that was cut off and has ended', { child: 'ours', state: 'Running', pods: [ready, { ...ready, metadata: { ...ready.metadata, labels: { [RUNTIME_LABELS.cut]: 'true' } }, status: { phase: 'Failed' } }] }, { state: 'Running', message: 'allowed', ready: 'True/Running' }],
     ['beyond a quota', { child: 'ours', conditions: [{ type: 'ReplicaFailure', status: 'True', message: 'exceeded quota' }] }, { state: 'Pending', message: 'exceeded quota', ready: 'False/PodsNotCreated' }],
     ['a Job without pods', { kind: 'Job', child: 'ours' }, { state: 'Pending', message: 'its Job has no pod yet: kubectl describe job sample-workload says why', ready: 'False/NotEnoughPods' }],
     ['a Job that runs', { kind: 'Job', child: 'ours', state: 'Running', pods: [ready] }, { state: 'Running', message: 'allowed', ready: 'False/NotComplete' }],

@@ -7,7 +7,7 @@ import { othersOwn } from '../reconcile/carryOut.js';
 import { cureAfterRestore, registrationConditions } from '../reconcile/registration.js';
 import type { StatusPart, Urgent } from '../reconcile/resourceReconciler.js';
 import { isReady, STARTING, trueCondition, type Deployment, type Pod } from '../../kube/kubeObject.js';
-import { stays } from '../scheduler/decide.js';
+import { isOver, stays } from '../scheduler/decide.js';
 import { CHANGED_TOO_LATE, contested, isChangedTooLate, isNameTaken, NOT_ENFORCED, onLedgerOf, waitsFor } from './decide.js';
 import { MAX_DECISIONS, type SeenWorkload } from './gather.js';
 
@@ -21,7 +21,7 @@ function refusal({ child }: SeenWorkload): string | undefined {
 }
 
 function cutOff({ pods }: SeenWorkload): string | undefined {
-  const [first, ...others] = pods.filter(isCut);
+  const [first, ...others] = pods.filter((pod) => isCut(pod) && !isOver(pod));
   return first && `pod ${first.metadata.name}${others.length > 0 ? ` and ${others.length} more are` : ' is'} cut off from the network: kubectl enc explain pod/${first.metadata.name} says why`;
 }
 

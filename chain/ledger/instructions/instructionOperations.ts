@@ -19,11 +19,11 @@ const kindOf = (type: InstructionType) => kinds[type] as unknown as OperationKin
 
 const lastSerial = (state: Overlay, key: string): number => state.read<{ serial: number }>(key)?.serial ?? 0;
 
-/** A serial is the time of signing. An appeal that was never carried, as when the party or another one had sent its own, is none against a later decision. */
+/** A serial is the time of signing. An appeal that was too early, or never carried because the party or another one had sent its own, is none against a later decision. */
 function mustBeOfThisTier(state: Overlay, instruction: SignedInstruction): void {
   if (instruction.type !== 'case.appeal') return;
   const { id, decisions } = caseOf(state, instruction.payload.caseId);
-  const last = decisions.length > 1 ? decisions.at(-1)! : undefined;
+  const last = decisions.at(-1);
   if (last && instruction.serial < last.time)
     throw new Refusal('Stale', `serial ${instruction.serial}: this appeal was signed before tier ${last.tier} decided case ${id}, at ${last.time} ms since the epoch; sign anew to appeal against that`);
 }

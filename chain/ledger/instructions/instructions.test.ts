@@ -140,11 +140,24 @@ describe.each([[1, 'Voted', 'Appealed'], [2, 'Stale', 'Stale']])('by version %i,
     expect(carry(kept, 'visitor').code).toBe(voted);
   });
 
-  it(`is ${appealed} as an appeal against a later decision`, () => {
+  function openCase() {
     chain.registerArbitrators();
     const caseId = chain.run('bank', 'case.open', { category: 'Economic', respondent: keyOf('processor').publicKey, remedy: 'Compensation', subject: '', amount: BPI, claim: 'a test', evidence: [] }).transactionId;
     const dismissed = (ballots: number) => (chain.draw(caseId), chain.judge(caseId, Array<null>(ballots).fill(null)));
     const appeal = () => sign('case.appeal', { caseId, grounds: 'on' }, keyOf('bank'), chain.header.timestamp + 1);
+    return { caseId, dismissed, appeal };
+  }
+
+  it(`is ${appealed} as an appeal against the first decision, if it was signed before that`, () => {
+    const { dismissed, appeal } = openCase();
+    const early = appeal();
+    expect(carry(early).code).toBe('TooLate');
+    dismissed(3);
+    expect(carry(early, 'processor').code).toBe(appealed);
+  });
+
+  it(`is ${appealed} as an appeal against a later decision`, () => {
+    const { caseId, dismissed, appeal } = openCase();
     dismissed(3);
     const earlier = appeal();
     chain.run('bank', 'case.appeal', { caseId, grounds: 'on' });
