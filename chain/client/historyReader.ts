@@ -42,7 +42,7 @@ export class HistoryReader {
     let [bytes, isWary] = [0, false];
     for (let rest: HistoryRest = range; rest.from <= range.to; rest = parts.at(-1)!.rest) {
       const question = this.#question(rest, timeoutMs);
-      const part: Part = (isWary ? await this.#longest(question) : undefined) ?? (await this.validators.ask({ ...question, requestMs: GATHERING * timeoutMs }));
+      const part: Part = await (isWary ? this.#longest(question) : this.validators.ask(question));
       bytes += Buffer.byteLength(JSON.stringify(part.answer));
       if (bytes > this.maxBytes) throw this.#tooLong(range, rest.from, part);
       isWary ||= isScant(part.answer) || isPadded(part.answer);
@@ -61,10 +61,11 @@ export class HistoryReader {
     return new ChainError('TooLong', `the history of ${scope} in blocks ${from} to ${to} has more than ${this.maxBytes / MIB} MiB; ask for it in pieces: what fits ends before block ${next}${time}`);
   }
 
-  /** Of so many that one is honest, as far as they answer: another could dole a history out block by block, or pad each part with hashes. */
-  async #longest(question: Question<Part>): Promise<Part | undefined> {
-    const { answers } = await this.validators.askAll(question, ({ length }) => length >= this.validators.enough, 0);
-    return answers.toSorted((a, b) => Number(isPadded(a.answer)) - Number(isPadded(b.answer)) || b.rest.from - a.rest.from || b.statements.length - a.statements.length)[0];
+  /** A full one, or the best of so many that one is honest, as far as they answer: another could dole a history out block by block, or pad each part with hashes. */
+  async #longest(question: Question<Part>): Promise<Part> {
+    const isFull = ({ answer, rest }: Part): boolean => !isPadded(answer) && (rest.from > rest.to || !isScant(answer));
+    const { answers } = await this.validators.askAll(question, (parts) => parts.length >= this.validators.enough || parts.some(isFull), 0);
+    return answers.toSorted((a, b) => Number(isPadded(a.answer)) - Number(isPadded(b.answer)) || b.rest.from - a.rest.from || b.statements.length - a.statements.length)[0] ?? this.validators.ask(question);
   }
 
   #question(range: HistoryRest, timeoutMs: number): Question<Part> {
@@ -75,6 +76,7 @@ export class HistoryReader {
       path: `/v1/history?${query.toString()}`,
       isLarge: true,
       timeoutMs,
+      requestMs: GATHERING * timeoutMs,
       read: (body) => {
         const answer = historyAnswer(body, 'answer');
         // Also of a header that is known: this certificate is the one that is saved.

@@ -74,18 +74,6 @@ it.each([['is removed', { [LABELS.enforced]: 'true' }, 1], ['stays where only th
   expect(api.delete).toHaveBeenCalledTimes(removals);
 });
 
-it.each([
-  ['just after it was made is judged once', 1_000, 1],
-  ['long ago is not judged', 3_600_000, 0],
-])('a pod that has ended %s', async (_, ageMs, times) => {
-  const of = vi.fn(async () => someFacts());
-  const { pod, pass } = stand('app:1', taken, { admissions: { of } });
-  Object.assign(pod, { status: { phase: 'Succeeded' }, metadata: { ...pod.metadata, creationTimestamp: new Date(Date.now() - ageMs).toISOString() } });
-  await pass();
-  await pass();
-  expect(of).toHaveBeenCalledTimes(times);
-});
-
 it('a Job is told that its pod was disrupted before that is removed, for its podFailurePolicy', async () => {
   const done: unknown[] = [];
   const api = { patch: async (_path: string, _type: string, { status }: Pod) => done.push(status?.conditions), delete: async (_path: string, options: object) => done.push(options) };

@@ -65,8 +65,6 @@ export interface EnforcementSources {
 
 /** A certificate may be a block behind the pod that is seen bound. */
 const LOOK_TWICE_MS = 5_000;
-/** Of its making, a pod has been judged if an operator ran. */
-const JUDGED_WITHIN_MS = 5 * 60_000;
 /** A patch that has not succeeded holds up other pods no longer: their owner can stall it. */
 const TURN_MS = 10_000;
 const LOOK_SOON_MS = 1_000;
@@ -112,27 +110,11 @@ export class EnforcementReconciler implements Reconciler {
     const cluster = enforcingCluster(client.policySet(), { name: namespace, labels: namespaceLabels(namespace) ?? {} });
     if (cluster === null) await this.#tellOfEscape(pod);
     if (cluster === null || pod.spec.nodeName === undefined) return this.#forget(uid, 'it is not enforced, or not placed');
-    return this.#isPast(pod) ? this.#leave(pod) : this.#enforce(pod, pod.spec.nodeName);
-  }
-
-  /** What has ended broke no later policy. One that ended at once is judged all the same, for what policies only report. */
-  #isPast(pod: Pod): boolean {
-    const { uid, creationTimestamp = '' } = pod.metadata;
-    return isOver(pod) && (this.sources.running.judged(uid) !== undefined || this.sources.now() - Date.parse(creationTimestamp) > JUDGED_WITHIN_MS);
-  }
-
-  #leave(pod: Pod): PassResult {
-    if (pod.status?.phase === 'Failed') this.sources.found(pod);
-    return { quiet: 'it has ended' };
-  }
-
-  async #enforce(pod: Pod, nodeName: string): Promise<PassResult> {
-    const [{ client }, { uid }] = [this.sources, pod.metadata];
     const facts = await this.#certified(pod);
     if (!facts) return this.#uncertified(pod);
     this.#suspects.delete(uid);
-    const region = await this.sources.regions.of(nodeName);
-    const node = asksForNode(client.policySet(), facts) ? await this.sources.regions.record(nodeName) : undefined;
+    const region = await this.sources.regions.of(pod.spec.nodeName);
+    const node = asksForNode(client.policySet(), facts) ? await this.sources.regions.record(pod.spec.nodeName) : undefined;
     const judgedOn = async (record: typeof node) => notAsAdmitted(pod, facts) ?? this.#judge(pod, { facts, region, node: record, time: this.sources.now(), labels: ownLabels(pod) });
     const judgement = await judgedOn(node);
     if (!isViolating(judgement)) this.#lateLabels.heard(uid);
@@ -237,7 +219,7 @@ export class EnforcementReconciler implements Reconciler {
     // The watch may still have a former namespace of that name.
     const live = await namespaceNow(this.sources.api, namespace);
     if (live && enforcingCluster(this.sources.client.policySet(), { name: namespace, labels: live.metadata.labels ?? {} }) === null) return { quiet: 'its namespace is not enforced by now', againMs: LOOK_TWICE_MS };
-    const judgement = stopped('NotCertified', `pod ${namespace}/${name} runs on ${pod.spec.nodeName} without a certified decision`);
+    const judgement = stopped('NotCertified', `pod ${namespace}/${name} ${isOver(pod) ? 'ran' : 'runs'} on ${pod.spec.nodeName} without a certified decision`);
     return this.#act(pod, judgement, await this.#decide(pod, judgement));
   }
 

@@ -38,15 +38,15 @@ it('has no failures any more when the last pod is gone', async () => {
   expect(failures().slice(1)).toEqual([0]);
 });
 
-it('tells of a pod that has failed until another has its place', async () => {
+it.each([['an earlier', '01', 2], ['a later', '03', 0]])('beside %s pod, made on day %s, one that has failed gives %i failures', async (_, day, expected) => {
   const { reconciler, failures, running } = violating();
   const evicted = running.get('p')!;
-  running.put({ ...evicted, status: { phase: 'Failed' } });
+  running.put({ ...evicted, metadata: { ...evicted.metadata, creationTimestamp: '2026-01-02T00:00:00Z' }, status: { phase: 'Failed' } });
   await reconciler.reconcile(KEY);
-  running.put({ ...evicted, metadata: { ...evicted.metadata, uid: 'q' } });
+  running.put({ ...evicted, metadata: { ...evicted.metadata, uid: 'q', creationTimestamp: `2026-01-${day}T00:00:00Z` } });
   running.setJudged('q', { pod: 'shop-2', judgement: judge(aPolicySet({ policies: [] }), { facts: someFacts({ data: { ...someFacts().data!, destinationRegions: ['EU'] } }), region: 'EU', time: NOON }) });
   await reconciler.reconcile(KEY);
-  expect(failures()).toEqual([2, 0]);
+  expect([failures()[0], failures().at(-1)]).toEqual([2, expected]);
 });
 
 it('is written again, at once and a minute later, after a write whose answer was lost', async () => {

@@ -19,6 +19,7 @@ import { subjectOf } from './subjectKey.js';
 const NO_REPORT = 'what is no Workload gets no report while there is nothing to report';
 const hasNothingToReport = ({ action, judgement: { verdict } }: Judged): boolean => action === undefined && verdict.violations.length === 0 && verdict.obligations.length === 0;
 const madeAt = ({ metadata: { creationTimestamp = '' } }: Pod): number => Date.parse(creationTimestamp);
+const hasFailed = ({ status }: Pod): boolean => status?.phase === 'Failed';
 const MOST_OWNERS = 8;
 /** The API server gives a request up after so long. */
 const LATE_MS = 60_000;
@@ -72,11 +73,11 @@ export class ReportReconciler implements Reconciler {
     return { quiet: isClean ? NO_REPORT : 'PolicyReports are not defined here: apply config/crds' };
   }
 
-  /** One that has failed, as when it was evicted, is left out where another has taken its place. */
+  /** One that has failed, as when it was evicted, is left out once one that was made later is judged. */
   #judgedOf(pods: readonly Pod[]): Judged[] {
-    const of = (some: readonly Pod[]) => some.flatMap(({ metadata: { uid } }) => this.running.judged(uid) ?? []);
-    const present = of(pods.filter(({ status }) => status?.phase !== 'Failed'));
-    return present.length > 0 ? present : of(pods);
+    const judged = pods.filter(({ metadata }) => this.running.judged(metadata.uid));
+    const newest = judged.reduce((time, pod) => (hasFailed(pod) ? time : Math.max(time, madeAt(pod))), 0);
+    return judged.flatMap((pod) => (hasFailed(pod) && madeAt(pod) < newest ? [] : this.running.judged(pod.metadata.uid)!));
   }
 
   /** For how much longer the report is taken to have this hash. */

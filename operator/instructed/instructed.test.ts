@@ -7,9 +7,10 @@ import { signInstruction } from '../../chain/client/instructions.js';
 import { proposalIdOf } from '../../chain/client/proposalObject.js';
 import type { CaseRecord } from '../../chain/courtTypes.js';
 import type { ProposalRecord } from '../../chain/governanceTypes.js';
-import { DAY, GovernedChain } from '../../chain/ledger/testing/governedChain.js';
+import { DAY, GovernedChain, governedGenesis } from '../../chain/ledger/testing/governedChain.js';
 import { signedDispute, signedProposal, type Vote } from '../../chain/ledger/testing/signedObjects.js';
 import { keyOf } from '../../chain/ledger/testing/testGenesis.js';
+import { stateKeys, type AccountRecord } from '../../chain/types.js';
 import type { ReceiptPredicate } from '../../receipts/types.js';
 import { ChainWriter } from '../ledger/chainWriter.js';
 import { LatestReceipts } from '../ledger/latestReceipts.js';
@@ -98,6 +99,14 @@ describe('a Proposal', () => {
     expect([await shown(), accepted.message]).toEqual([accepted, expect.stringMatching(/^no money\. It is not sent again/)]);
     object.metadata.generation = 2;
     expect(await pass(kind(), object)).toMatchObject({ sent: ['Proposed'] });
+  });
+
+  it('is not refused because the operator cannot pay', async () => {
+    ledger = new GovernedChain(governedGenesis({ protocol: 2 }));
+    client = new MemoryChain(ledger);
+    const { balance } = ledger.record<AccountRecord>(stateKeys.account(keyOf('operator').publicKey))!;
+    ledger.run('operator', 'account.transfer', { account: keyOf('bank').publicKey, amount: balance - 1 });
+    await expect(pass(kind(), proposal())).rejects.toThrow(/account operator has 0 µBPI/);
   });
 
   it('one that the ledger refuses is shown as refused, and its votes are not sent', async () => {

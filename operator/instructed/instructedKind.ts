@@ -56,7 +56,8 @@ export function instructedKind<R extends Instructed, Record>(
       const at = minHeight === undefined ? {} : { minHeight };
       const { chainId } = client;
       const id = parts.idOf(chainId, object.spec);
-      const policyHeight = client.policySet().policyHeight;
+      // No change of the policies has a refused vote or filing sent again.
+      const policyHeight = 0;
       if (id === undefined) return { object, id, record: undefined, waiting: [], policyHeight, refused: undefined };
       const { value: record } = await client.getState<Record>(parts.key(id), at);
       const all = parts.instructions(chainId, object.spec);

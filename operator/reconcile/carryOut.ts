@@ -2,6 +2,7 @@
 import type { ObjectMeta } from '../../api/objectMeta.js';
 import { ChainError, reasonCodeOf } from '../../chain/client/chainError.js';
 import { OF_ITS_FORM } from '../../chain/client/refusals.js';
+import type { FinalisedResult } from '../../chain/client/types.js';
 import type { ChainWriter } from '../ledger/chainWriter.js';
 import { addFinalizer, dropFinalizer } from '../runtime/finalizers.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
@@ -78,10 +79,14 @@ async function applyChild({ api }: Hands, resource: ResourceType, object: KubeOb
 /** By a former leader, or by a try that was given up: what follows it is not to wait. An appeal can also be too old for the decision that it is against. */
 const wasCarried = (step: TransactionStep, code: string): boolean => code === 'Stale' && step.type === 'instruction.carry' && step.payload.type !== 'case.appeal';
 
+/** The operator's own balance ran out before the block, which says nothing of what it carried. The code is also that of a signer's deposit. */
+const isUnpaid = ({ type }: TransactionStep, { code, reason }: FinalisedResult): boolean => type === 'instruction.carry' && code === 'InsufficientFunds' && reason.endsWith('for the fees; fund the account');
+
 async function send({ chain }: Hands, step: TransactionStep, outcome: Outcome): Promise<void> {
   const { type, payload } = step;
   try {
     const result = await chain.send(type, payload);
+    if (isUnpaid(step, result)) throw new ChainError('Refused', result.reason);
     outcome.results.push(result);
     if (wasCarried(step, result.code)) return;
     if (result.outcome === 'refused' || result.outcome === 'failed') outcome.refused = result;
