@@ -13,7 +13,7 @@ const EVERY_MS = 1_000;
 const AT_ONCE = 256;
 /** What the ledger refused is not sent again before. */
 const REFUSAL_STANDS_MS = 10_000;
-/** Of those on a node that a vote or the court has removed, which only an appeal changes. */
+/** Of those on a node that a vote or the court has removed, which only they can undo. */
 const REMOVAL_STANDS_MS = 10 * 60_000;
 /** What got no answer, as while the chain stood still, is executed later, and nobody tells. So the ledger is read again, less and less often. */
 const READ_EVERY_MS = { least: 2_000, most: 5 * 60_000 };

@@ -1,8 +1,13 @@
-// A vote or a filing can be final before the watch has brought the status that says which Proposal or Dispute it is about.
+// A vote or a filing can be final before the watch has brought the status that says which Proposal or Dispute it is about; a party's notice changes no policy. Each is shown all the same.
 import { randomUUID } from 'node:crypto';
 import { expect, it, onTestFinished, vi } from 'vitest';
+import type { Agreement } from '../../api/index.js';
+import { FINALIZER } from '../../api/labels.js';
+import { sample } from '../../api/testing/samples.js';
 import { GovernedChain } from '../../chain/ledger/testing/governedChain.js';
+import { agreementSpec, policyPut } from '../../chain/ledger/testing/samplePayloads.js';
 import { signedDispute, signedProposal } from '../../chain/ledger/testing/signedObjects.js';
+import { TestChain } from '../../chain/ledger/testing/testChain.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
 import { RESOURCES } from '../../kube/kubeObject.js';
 import { createInformers } from '../informers.js';
@@ -15,7 +20,7 @@ import { silentLogger } from '../testing/silentLogger.js';
 import type { Instructed } from './instructedKind.js';
 
 /** Resolves when the operator has carried it to the chain and written its status, of which the watch tells at `catchUp`. */
-async function carried<R extends Instructed>(client: MemoryChain, object: R) {
+async function carried<R extends Instructed | Agreement>(client: MemoryChain, object: R) {
   Object.assign(object.metadata, { uid: 'u', generation: 1, resourceVersion: '1' });
   const { collection } = RESOURCES[object.kind];
   let status: R['status'];
@@ -51,4 +56,17 @@ it('a Dispute shows a filing that came before the watch told of its id', async (
   expect(client.commit([ledger.sign('processor', 'case.evidence', { caseId, evidence: { type: 'record', key: 'supply' } }, { operationId: randomUUID() })])).toMatchObject([{ code: 'Filed' }]);
   catchUp();
   await vi.waitFor(() => expect(status().evidence).toHaveLength(2), 5_000);
+});
+
+it('an Agreement shows the receipt of a notice', async () => {
+  const ledger = new TestChain();
+  ledger.run('operator', 'policy.put', policyPut());
+  const client = new MemoryChain(ledger);
+  const object = { ...sample('Agreement'), spec: agreementSpec() };
+  object.metadata.finalizers = [FINALIZER];
+  const { status } = await carried(client, object);
+  await vi.waitFor(() => expect(status().state).toBe('InForce'), 5_000);
+  const notice = client.commit([ledger.sign('bank', 'agreement.terminate', { name: object.metadata.name, uid: 'u', reason: 'enough' }, { operationId: randomUUID() })]).at(-1);
+  expect(notice).toMatchObject({ code: 'TerminationAsked' });
+  await vi.waitFor(() => expect(status().latestReceipt?.id).toBe(notice!.transactionId), 5_000);
 });
