@@ -182,7 +182,8 @@ export class Operator {
     this.#sampler.start();
     const lookOverPods = () => {
       void this.#sweep();
-      const covered = [...this.#running.all()].flatMap((pod) => (isOver(pod) ? [] : (books.admissions.known(pod.metadata.uid) ?? [])));
+      const ended = new Set([...this.#running.all()].filter(isOver).map(({ metadata }) => metadata.uid));
+      const covered = [...books.admissions.all()].filter(({ object }) => !ended.has(object.uid));
       this.options.metrics.agreementExpiry.set((firstUncovered(client.policySet(), covered, client.head().timestamp) ?? 0) / 1_000);
     };
     this.#firstSweeps = FIRST_SWEEPS_MS.map((ms) => setTimeout(lookOverPods, ms));
