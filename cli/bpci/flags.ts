@@ -1,6 +1,7 @@
 // How the values of bpci's flags are read: each reader returns the value or says in one line what is allowed.
 import { InvalidArgumentError, Option } from 'commander';
 import { isHttpUrl } from '../../api/parseUrl.js';
+import { isPastEndOfMonth } from '../../api/calendarDay.js';
 import { DNS_LABEL } from '../../api/validate/labelSyntax.js';
 import { faulty, quorum } from '../../receipts/quorum.js';
 import { CliError } from './cliError.js';
@@ -55,7 +56,7 @@ export const validatorChangesOption = (): Option =>
 /** Ms since the epoch. The 30th of February would be the 2nd of March, and a time without its zone that of this machine. */
 export function utcTime(text: string): number {
   const time = /^\d{4}-\d{2}-\d{2}(?:T\d{2}:\d{2}(?::\d{2}(?:\.\d{1,3})?)?Z)?$/.test(text) ? Date.parse(text) : NaN;
-  if (Number.isNaN(time) || !new Date(time).toISOString().startsWith(text.slice(0, 10))) throw new InvalidArgumentError('Expected a day or time in UTC, as 2026-11-01 or 2026-11-01T12:00:00Z.');
+  if (Number.isNaN(time) || isPastEndOfMonth(text)) throw new InvalidArgumentError('Expected a day or time in UTC, as 2026-11-01 or 2026-11-01T12:00:00Z.');
   return time;
 }
 

@@ -372,6 +372,18 @@ describe('what goes to the chain of a refusal has no password', () => {
   });
 });
 
+describe('a TrafficRule that expires', () => {
+  const guardsOf = async (at: string) => (await checkResource(resourceRequest('TrafficRule', { ...yellow, obligations: [{ type: 'expire', parameters: { at } }] }), testContext()))?.guards;
+
+  it.each(['2027-02-29T00:00:00Z', '2027-02-31T00:00:00Z', '2027-04-31T23:00:00+02:00'])('is refused with %s, which would be read as a later day', async (at) => {
+    expect(await guardsOf(at)).toMatchObject([{ message: expect.stringContaining(`parameters.at: "${at}" is past the end of its month`) as string }]);
+  });
+
+  it.each(['2028-02-29T00:00:00Z', '2027-03-31T23:00:00-05:00', '2027-03-01T00:00:00+02:00'])('is taken with %s', async (at) => {
+    expect(await guardsOf(at)).toEqual([]);
+  });
+});
+
 describe('a Dispute that its schema takes and the ledger would not', () => {
   const signed = sample('Dispute').spec as DisputeSpec;
   const { category, remedy, respondent, amount, claim } = signed;
