@@ -16,11 +16,12 @@ const ROLES: Record<string, (asked: number) => Promise<string>> = {
   answers: () => Promise.resolve('list'),
   slow: () => sleep(200, 'list'),
   behind: (asked) => (asked === 1 ? Promise.reject(new BehindError('a block behind')) : Promise.resolve('list')),
+  lagging: (asked) => (asked <= 3 ? Promise.reject(new BehindError('some blocks behind')) : Promise.resolve('list')),
   /** As one that buys time with blanks. */
   endless: () => new Promise(() => undefined),
 };
 
-it.each(['answers endless behind behind', 'endless answers behind behind', 'behind behind answers endless', 'answers behind endless behind', 'slow behind behind behind'])('a large answer comes from two of: %s', async (order) => {
+it.each(['answers endless behind behind', 'endless answers behind behind', 'behind behind answers endless', 'answers behind endless behind', 'slow behind behind behind', 'lagging endless answers endless'])('a large answer comes from two of: %s', async (order) => {
   const roles = order.split(' ');
   const pool = new EndpointPool(roles.map((_, index) => `http://validator-${index}`), timing);
   const validators = validatorsOf(pool);

@@ -168,7 +168,8 @@ export class Validators {
     const open = new Map<Endpoint, number>();
     /** Of these, who has begun: one that is silent gains nothing from the bytes of others. */
     const sending = new Set<Endpoint>();
-    const askedAgain = new Set<Endpoint>();
+    const askedAgain = new Map<Endpoint, number>();
+    const timesOf = (endpoint: Endpoint): number => askedAgain.get(endpoint) ?? 0;
     const arrived = inflow && (() => (sending.size > 0 ? inflow.arrived() : 0));
     const waited = (endpoint: Endpoint): void => {
       sending.delete(endpoint);
@@ -185,10 +186,10 @@ export class Validators {
         resolve({ answers, faults });
         done.abort();
       };
-      /** Once: it has mostly got its block by then, and another's bytes can draw the round out past the deadline. */
+      /** Once, for another's bytes can draw the round out past the deadline; more often while the others are only silent, which they may be for as long. */
       const askAgain = (endpoint: Endpoint, fault: Fault): void => {
-        if (done.signal.aborted || askedAgain.has(endpoint)) return;
-        askedAgain.add(endpoint);
+        if (done.signal.aborted || (timesOf(endpoint) > 0 && (sending.size > 0 || performance.now() > deadline))) return;
+        askedAgain.set(endpoint, timesOf(endpoint) + 1);
         faults.splice(faults.indexOf(fault), 1);
         order.push(...order.splice(order.indexOf(endpoint), 1));
         next -= 1;
@@ -218,7 +219,7 @@ export class Validators {
             const fault = faultOf(endpoint, error);
             faults.push(fault);
             if (isOver()) return finish();
-            if (inflow && fault.kind === 'behind') setTimeout(askAgain, this.timing.hedgeMs, endpoint, fault).unref();
+            if (inflow && fault.kind === 'behind') setTimeout(askAgain, this.timing.hedgeMs * 2 ** timesOf(endpoint), endpoint, fault).unref();
             askNext();
           },
         ).finally(onward);
