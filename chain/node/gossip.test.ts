@@ -52,6 +52,15 @@ describe('Gossip', () => {
     expect(told).toEqual([[1, 'transactions', ['{}']], [2, 'transactions', ['{}']]]); // prettier-ignore
   });
 
+  it('hands over to everybody what still waits, again and again, but not with every block', () => {
+    const { gossip, told } = start();
+    for (const own of [[a, b], [a, b], [b], [b], []]) {
+      gossip.handOver(own.map((id) => entry(id)));
+      vi.advanceTimersByTime(500);
+    }
+    expect(told).toEqual([[1, 'announce', [a, b]], [2, 'announce', [a, b]], [1, 'announce', [b]], [2, 'announce', [b]]]); // prettier-ignore
+  });
+
   it('asks who announced it for what has not come by itself, once', () => {
     const { gossip, told, waiting } = start({ executed: [c] });
     gossip.announced(3, [a, b, c]);

@@ -31,6 +31,7 @@ export class Gossip {
   #later: { id: string; due: number }[] = [];
   /** Id → who announced it. */
   #lacking = new Map<string, number>();
+  #handedOverAt = -Infinity;
   #timer: NodeJS.Timeout | undefined;
   #laterTimer: NodeJS.Timeout | undefined;
   #askTimer: NodeJS.Timeout | undefined;
@@ -51,6 +52,14 @@ export class Gossip {
   /** To a validator that has just come: all that it may not have. */
   greet(peer: number, ids: string[]): void {
     this.#announce(ids, [peer]);
+  }
+
+  /** After each block, of one that has left the set: it has no turn any more in which to propose what the others have not fetched. */
+  handOver(own: readonly Waiting[]): void {
+    const now = performance.now();
+    if (now - this.#handedOverAt < EVERYBODY_AFTER_MS) return;
+    this.#handedOverAt = now;
+    this.#announce(own.map(({ id }) => id), this.hooks.others());
   }
 
   /** A peer has these; they are asked for when they do not come by themselves. */

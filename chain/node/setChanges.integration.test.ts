@@ -9,9 +9,10 @@ import { createChainClient } from '../client/chainClient.js';
 import type { NewValidator } from '../types.js';
 import type { NodeStatus } from './api/context.js';
 import { homeFiles } from './config.js';
+import { MempoolLog } from './storage/mempoolLog.js';
 import { freePorts } from './testing/freePorts.js';
 import { BPCI, bpci, bpciBeside, ProcessSet, until } from './testing/processSet.js';
-import { report, submit, type TestTransaction } from './testing/testClient.js';
+import { ofOperator, report, submit, type TestTransaction } from './testing/testClient.js';
 
 let set: ProcessSet;
 let loading = true;
@@ -106,6 +107,17 @@ describe('a set that changes', () => {
     for (const { id } of acknowledged) expect(await set.get(0, `/v1/transactions/${id}`)).toMatchObject({ result: { outcome: 'applied' } });
     // Not a speed: what a halt would be, in which the chain waits for somebody.
     expect(longestPauseMs).toBeLessThan(20_000);
+  });
+
+  it('gets from the one that left what it had acknowledged, though that is more than one answer holds', async () => {
+    const validUntil = (await set.status(0)).height + 500;
+    const backlog = Array.from({ length: 80 }, () => ofOperator(set, validUntil, 'evidence.transaction', { raw: 'x'.repeat(128 * 1024) }));
+    await set.kill('SIGKILL', 3);
+    const { log } = await MempoolLog.open(homeFiles(set.home(3)).mempool);
+    await Promise.all(backlog.map(({ raw }) => log.append(raw)));
+    await log.close();
+    set.start(3);
+    for (const { id } of backlog) expect(await until(`${id} in a block`, () => set.get(0, `/v1/transactions/${id}`))).toHaveProperty('result');
   });
 
   it('is followed from the genesis by a client and by receipts, across both changes', async () => {

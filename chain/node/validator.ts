@@ -333,6 +333,7 @@ export class Validator {
     const member = indexIn(this.#set, this.config.keys.ed25519.publicKey) !== null;
     if (member !== this.#member) this.hooks.logger.info(member ? 'this node votes from now on' : 'this node only follows from now on', { height: this.#chain.height + 1, validators: this.#set.validators.length });
     this.#member = member;
+    if (!member) this.#gossip?.handOver(this.#pool.own());
   }
 
   #apiContext(): ApiContext {
@@ -369,12 +370,11 @@ export class Validator {
     const { block, execution } = executed;
     const { height } = block.header;
     for (const { transactionId } of execution.results) this.#pool.remove(transactionId);
-    this.#pool.expire(height + 1);
+    const lost = this.#pool.expire(height + 1).filter(({ own }) => own);
+    if (lost.length > 0) this.hooks.logger.warn('acknowledged transactions expired in no block', { code: 'Expired', height, count: lost.length, first: lost[0]!.id });
     if (block.transactions.length > 0) this.#pace.blockFinal();
     watchWithholding(this.#withholding, this.#chain, executed, { logger: this.hooks.logger, metrics: this.metrics, syncing: this.#sync.syncing });
-    for (const { transactionId, error } of execution.faults) {
-      this.hooks.logger.error('an operation failed in a way no rule foresees', { code: 'OperationFault', transactionId, error: error instanceof Error ? error.stack : String(error) });
-    }
+    for (const { transactionId, error } of execution.faults) this.hooks.logger.error('an operation failed in a way no rule foresees', { code: 'OperationFault', transactionId, error: error instanceof Error ? error.stack : String(error) });
     // Before the cosigner takes what others sent of this block already: it asks when the block was durable.
     this.#reports.committed(executed, isPast);
     const cosignature = !this.#chain.isBeforeTrustedSet && this.#cosigner.committed(block.header, this.#chain.setAt(height).set, execution.statements);

@@ -1,6 +1,7 @@
 // Only who has a transaction, had its turn with room, and left it out is named; everybody else is not.
 import { describe, expect, it } from 'vitest';
-import { Withholding } from './withholding.js';
+import type { Block, Genesis } from '../types.js';
+import { hasRoom, Withholding } from './withholding.js';
 
 function start(waiting = ['a', 'b']) {
   const here = new Set(waiting);
@@ -11,6 +12,11 @@ function start(waiting = ['a', 'b']) {
   };
   return { watch, block, here };
 }
+
+it('takes a block for full by its bytes, not by its characters', () => {
+  const genesis = { consensus: { maxBlockBytes: 3_000, maxBlockTransactions: 100, baseTimeoutMs: 1_000 } } as Genesis;
+  expect(['x', '語'].map((character) => hasRoom({ transactions: [character.repeat(1_000)] } as Block, 0, genesis))).toEqual([true, false]);
+});
 
 describe('Withholding', () => {
   it('names who said that it has it and proposed without it, once', () => {

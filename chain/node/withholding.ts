@@ -34,7 +34,7 @@ interface Kept {
 
 /** A block that is not nearly full; `ms` = what executing it took here, for its time is limited too. */
 export function hasRoom({ transactions }: Block, ms: number, { consensus: { maxBlockBytes, maxBlockTransactions, baseTimeoutMs } }: Genesis): boolean {
-  const bytes = transactions.reduce((sum, raw) => sum + raw.length, 0);
+  const bytes = transactions.reduce((sum, raw) => sum + Buffer.byteLength(raw), 0);
   return transactions.length < maxBlockTransactions / 2 && bytes < maxBlockBytes / 2 && ms < baseTimeoutMs / 8;
 }
 
