@@ -186,9 +186,9 @@ export class Validators {
         resolve({ answers, faults });
         done.abort();
       };
-      /** Once, for another's bytes can draw the round out past the deadline; more often while the others are only silent, which they may be for as long. */
+      /** Once at least, and until the deadline: another's bytes or silence can draw the round out past that. */
       const askAgain = (endpoint: Endpoint, fault: Fault): void => {
-        if (done.signal.aborted || (timesOf(endpoint) > 0 && (sending.size > 0 || performance.now() > deadline))) return;
+        if (done.signal.aborted || (timesOf(endpoint) > 0 && performance.now() > deadline)) return;
         askedAgain.set(endpoint, timesOf(endpoint) + 1);
         faults.splice(faults.indexOf(fault), 1);
         order.push(...order.splice(order.indexOf(endpoint), 1));

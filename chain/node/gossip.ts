@@ -54,12 +54,19 @@ export class Gossip {
     this.#announce(ids, [peer]);
   }
 
-  /** After each block, of one that has left the set: it has no turn any more in which to propose what the others have not fetched. */
-  handOver(own: readonly Waiting[]): void {
+  /** After each block, of one that has left the set: it has no turn any more in which to propose what the others have not fetched. As much as one answer holds. */
+  handOver(own: Iterable<Waiting>): void {
     const now = performance.now();
     if (now - this.#handedOverAt < EVERYBODY_AFTER_MS) return;
     this.#handedOverAt = now;
-    this.#announce(own.map(({ id }) => id), this.hooks.others());
+    const ids: string[] = [];
+    let bytes = 0;
+    for (const waiting of own) {
+      bytes += waiting.bytes;
+      if (bytes > MAX_ANSWER_BYTES) break;
+      ids.push(waiting.id);
+    }
+    this.#announce(ids, this.hooks.others());
   }
 
   /** A peer has these; they are asked for when they do not come by themselves. */

@@ -106,6 +106,21 @@ describe('Intake', () => {
     await stop();
   });
 
+  it('hands over what was acknowledged here and can still be paid for, and drops what cannot', async () => {
+    const spender = generateEd25519();
+    const [account, fee] = [spender.publicKey, network.genesis.economics.receiptFee];
+    const { chain, pool, intake, stop } = await start({ genesis: genesisWith(network, { accounts: [...network.genesis.accounts, { publicKey: account, name: 'spender', roles: ['validator'], balance: fee + 2, stake: 1 }] }) });
+    const bond = (amount: number) => testTransaction({ ...network, operator: spender }, 'stake.bond', { account, name: 'spender', amount });
+    const [unpaid, paid] = ids(await intake.submit([bond(1), testReport(network, 'a')]));
+    await intake.gossiped(1, [testReport(network, 'b')]);
+    const executed = chain.build([bond(2)], chain.header.timestamp + 1, 0);
+    await chain.commit(executed, testCertificate(network, 1, executed.digest));
+    const dropped = vi.fn();
+    expect([...intake.stillTaken(dropped)].map(({ id }) => id)).toEqual([paid]);
+    expect([dropped.mock.calls, pool.size]).toEqual([[[unpaid, expect.stringContaining('fund the account')]], 2]);
+    await stop();
+  });
+
   it('limits the rate of an account that somebody opened, not that of a program or a member, nor what other validators pass on', async () => {
     const { chain, pool, intake, stop } = await start({ genesis: genesisWith(network, { protocol: 2 }) });
     const [opened, member] = [generateEd25519(), network.keys[0]!.ed25519];

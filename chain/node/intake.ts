@@ -134,6 +134,18 @@ export class Intake {
     return this.pool.size;
   }
 
+  /** Of what was acknowledged here, oldest first, what another validator would take now. The rest is dropped as it is come to: it would be fetched again and again, in place of these. */
+  *stillTaken(dropped: (id: string, reason: string) => void): Generator<Waiting> {
+    for (const waiting of this.pool.own()) {
+      const read = this.chain.reader.read(waiting.raw);
+      const fault = read instanceof LedgerError ? read : this.#check(read);
+      if (fault) {
+        this.pool.remove(waiting.id);
+        dropped(waiting.id, fault.message);
+      } else yield waiting;
+    }
+  }
+
   /** The id once it is durable, or why it is not taken. */
   async #submitOne(raw: string, alone: boolean): Promise<string | Refusal> {
     if (this.signer.index() === null) return notAValidator(idOf(raw));

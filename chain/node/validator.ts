@@ -76,6 +76,7 @@ export class Validator {
   readonly #pace = new Pace(this.#pool, { work: () => this.#driver.work(), accepted: ({ id }) => this.#accepted(id) });
   readonly #listeners = new Set<(height: number) => void>();
   readonly metrics = new NodeMetrics(() => this.status(), () => ({ folder: this.config.home, from: this.#chain.store.bodiesFrom }), () => this.#chain);
+  readonly #dropped = (id: string, reason: string): void => void this.hooks.logger.warn('a waiting transaction was dropped', { id, reason });
   readonly #roster: Roster;
   readonly #condition: ToldCondition;
   #chain!: ChainState;
@@ -176,7 +177,7 @@ export class Validator {
     });
     this.#logs.push(this.#reports.log);
     const maker = new ProposalMaker(this.#chain, this.#pool, () => self()!, {
-      dropped: (id, reason) => this.hooks.logger.warn('a waiting transaction was dropped', { id, reason }),
+      dropped: this.#dropped,
       failed: (reason) => this.hooks.logger.error('the proposal could not be executed; a shorter one is made', { code: 'ProposalFailed', reason }),
     });
     this.#core = createCore(this.config, votes.from(this.#chain.height + 1), (raw) => this.#chain.reader.leafOf(raw));
@@ -333,7 +334,7 @@ export class Validator {
     const member = indexIn(this.#set, this.config.keys.ed25519.publicKey) !== null;
     if (member !== this.#member) this.hooks.logger.info(member ? 'this node votes from now on' : 'this node only follows from now on', { height: this.#chain.height + 1, validators: this.#set.validators.length });
     this.#member = member;
-    if (!member) this.#gossip?.handOver(this.#pool.own());
+    if (!member && !this.#sync.syncing) this.#gossip.handOver(this.#intake.stillTaken(this.#dropped));
   }
 
   #apiContext(): ApiContext {
@@ -370,8 +371,7 @@ export class Validator {
     const { block, execution } = executed;
     const { height } = block.header;
     for (const { transactionId } of execution.results) this.#pool.remove(transactionId);
-    const lost = this.#pool.expire(height + 1).filter(({ own }) => own);
-    if (lost.length > 0) this.hooks.logger.warn('acknowledged transactions expired in no block', { code: 'Expired', height, count: lost.length, first: lost[0]!.id });
+    this.#pool.expire(height + 1);
     if (block.transactions.length > 0) this.#pace.blockFinal();
     watchWithholding(this.#withholding, this.#chain, executed, { logger: this.hooks.logger, metrics: this.metrics, syncing: this.#sync.syncing });
     for (const { transactionId, error } of execution.faults) this.hooks.logger.error('an operation failed in a way no rule foresees', { code: 'OperationFault', transactionId, error: error instanceof Error ? error.stack : String(error) });
