@@ -8,7 +8,7 @@ import { stepsAnswer, STEPS_PATH } from './answers.js';
 import { ChainError } from './chainError.js';
 import type { ClientLogger } from './clientLogger.js';
 import type { Endpoint, EndpointPool } from './endpointPool.js';
-import { ABSENT, BehindError, bodyOf, failureOf, faultOf, type Fault } from './faults.js';
+import { ABSENT, BehindError, bodyOf, failureOf, faultOf, mayYetAnswer, type Fault } from './faults.js';
 import { UnknownSetError, type KnownSets } from './knownSets.js';
 import type { Timing } from './timing.js';
 import { Line, reasonIn, TransportError, type AnswerSize, type Inflow } from './transport.js';
@@ -74,8 +74,7 @@ export class Validators {
       // The last round may end for want of time; what validators said before that tells more.
       if (told.length === 0 || answersIn(faults) >= Math.max(1, answersIn(told))) told = faults;
       const missing = faults.filter(({ kind }) => ABSENT.includes(kind)).length;
-      // One that is behind may be the archive.
-      if (missing > this.faulty && !faults.some(({ kind }) => kind === 'behind')) throw this.failure(question, faults, enough);
+      if (missing > this.faulty && !mayYetAnswer(faults)) throw this.failure(question, faults, enough);
       if (performance.now() + pause >= deadline) throw this.failure(question, told, enough);
       await sleep(pause);
     }

@@ -15,6 +15,8 @@ export interface Fault {
   endpoint: string;
   kind: FaultKind;
   fault: string;
+  /** Unreachable for a moment only, by its own word. */
+  isBusy?: true;
 }
 
 /** Characters: an error may quote what a validator sent. */
@@ -23,14 +25,15 @@ const LONGEST_FAULT = 1_000;
 /** The body of a success; throws what `faultOf` tells apart. */
 export function bodyOf({ status, body }: Answer): unknown {
   if (status === 404) throw new MissingError(reasonIn(body));
-  if (status !== 200) throw new TransportError(status === GONE ? 'Gone' : 'BadAnswer', `status ${status}: ${reasonIn(body)}`);
-  return body;
+  if (status === 200) return body;
+  const isBusy = (body as { error?: { code?: unknown } } | null)?.error?.code === 'Busy';
+  throw new TransportError(status === GONE ? 'Gone' : isBusy ? 'Busy' : 'BadAnswer', `status ${status}: ${reasonIn(body)}`);
 }
 
 export function faultOf({ url }: { url: string }, error: unknown): Fault {
   // A copy: a slice would keep the whole text in memory.
   const fault = Buffer.from(reasonOf(error).slice(0, LONGEST_FAULT)).toString();
-  return { endpoint: url, kind: kindOf(error), fault };
+  return { endpoint: url, kind: kindOf(error), fault, ...(error instanceof TransportError && error.code === 'Busy' && { isBusy: true }) };
 }
 
 function kindOf(error: unknown): FaultKind {
@@ -41,6 +44,9 @@ function kindOf(error: unknown): FaultKind {
 }
 
 export const ABSENT: readonly FaultKind[] = ['gone', 'missing'];
+
+/** One that is behind may be the archive; so may one that is busy, where others have dropped what is asked for. */
+export const mayYetAnswer = (faults: readonly Fault[]): boolean => faults.some(({ kind, isBusy }) => kind === 'behind' || (isBusy && faults.some((other) => other.kind === 'gone')));
 
 interface Asked {
   /** Answers that were needed. */

@@ -8,7 +8,7 @@ import { readBody } from '../../api/readBody.js';
 import { parseJson } from '../../crypto/parseJson.js';
 import { LARGE_BYTES, whenLate } from '../inflow.js';
 
-export type TransportErrorCode = 'BadEndpoint' | 'Unreachable' | 'TimedOut' | 'TooLarge' | 'BadAnswer' | 'Gone';
+export type TransportErrorCode = 'BadEndpoint' | 'Unreachable' | 'TimedOut' | 'TooLarge' | 'BadAnswer' | 'Busy' | 'Gone';
 /** The status of what a validator has dropped, or never had (RFC 9110, 15.5.11). */
 export const GONE = 410;
 
