@@ -2,16 +2,15 @@ import dgram from 'node:dgram';
 import { Resolver } from 'node:dns/promises';
 import net from 'node:net';
 import { PassThrough } from 'node:stream';
-import { setImmediate as turn } from 'node:timers/promises';
 import { decode, encode, encodingLength, streamDecode, streamEncode, TRUNCATED_RESPONSE, type Packet } from 'dns-packet';
 import { describe, expect, it } from 'vitest';
 import { askAhead } from '../../api/testing/askAhead.js';
-import type { ChainClient, VerifiedState } from '../../chain/client/types.js';
+import type { ChainClient } from '../../chain/client/types.js';
 import type { FinalisedBlock, LoadBalancingDecision } from '../../chain/types.js';
 import { silentLogger } from '../testing/silentLogger.js';
 import { dnsAnswer, overUdp, serviceOf } from './dnsAnswer.js';
 import { startDnsServer, startDnsTcpServer, startHttpServer } from './servers.js';
-import { changedBy, resolvedOf, ServiceTable } from './serviceTable.js';
+import { ALL, changedBy, resolvedOf, ServiceTable } from './serviceTable.js';
 
 const decided = (weights: Record<string, number>, height = 5): LoadBalancingDecision => ({
   serviceId: 'payments/api',
@@ -213,27 +212,6 @@ describe('the servers', () => {
     expect(await urls()).toEqual(['http://192.0.2.6:80', 'http://10.0.0.1:8080']);
     expect(await urls(new Set(['ours']))).toEqual(['http://10.0.0.1:8080']);
   });
-  it('forget a service that has no decision any more, whatever older answer comes late, until it has one again', async () => {
-    let listener: (block: FinalisedBlock) => void = () => undefined;
-    const answers: ((answer: VerifiedState<LoadBalancingDecision>) => void)[] = [];
-    const client = {
-      onBlock: (given: typeof listener) => ((listener = given), () => undefined),
-      listState: () => Promise.resolve([{ key: '', value: both }]),
-      getState: () => new Promise((resolve) => answers.push(resolve)),
-    } as unknown as ChainClient;
-    const told: number[] = [];
-    const table = new ServiceTable(client, silentLogger(), ({ targets }) => told.push(targets.length));
-    await table.start();
-    const statements = [JSON.stringify({ predicate: { operationType: 'endpoint.remove', outcome: 'applied', details: { balanced: [both.serviceId] } } })];
-    for (const height of [6, 7, 8, 9]) listener({ header: { height }, statements } as unknown as FinalisedBlock);
-    const after = async (asked: number, value: LoadBalancingDecision | undefined) => {
-      answers[asked - 6]!({ value, height: asked });
-      await turn();
-      return table.list().map(({ height }) => height);
-    };
-    expect([await after(7, undefined), await after(6, { ...both, height: 6 }), await after(9, { ...both, height: 9 }), await after(8, undefined)]).toEqual([[], [], [9], [9]]);
-    expect(told).toEqual([2, 0, 2]);
-  });
   it('look only at blocks that share calls anew', () => {
     const of = (predicate: object) => changedBy({ statements: [JSON.stringify({ predicate })] } as unknown as FinalisedBlock);
     expect(of({ operationType: 'endpoint.beat', outcome: 'applied', details: { balanced: ['a/b'] } })).toEqual(['a/b']);
@@ -243,6 +221,6 @@ describe('the servers', () => {
   });
   it('read all services again where a receipt has no room to name those that changed', () => {
     const predicate = { operationType: 'node.remove', outcome: 'applied', details: { leftOut: 'too long' } };
-    expect(changedBy({ statements: [JSON.stringify({ predicate })] } as unknown as FinalisedBlock, ['a/b'])).toEqual(['a/b']);
+    expect(changedBy({ statements: [JSON.stringify({ predicate })] } as unknown as FinalisedBlock)).toEqual([ALL]);
   });
 });

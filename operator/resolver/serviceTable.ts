@@ -37,14 +37,17 @@ export async function nodesOf(accounts: NodeAccounts, { targets, height }: Resol
 
 const BALANCING = /^(endpoint\.|node\.remove$)/;
 
-/** Services whose sharing a block changed; all that are `known` where a receipt has no room to name them. */
-export function changedBy({ statements }: FinalisedBlock, known: Iterable<string> = []): string[] {
+/** In place of a service's id: each one, also those that are not known yet. */
+export const ALL = '*';
+
+/** Services whose sharing a block changed; ALL where a receipt has no room to name them. */
+export function changedBy({ statements }: FinalisedBlock): string[] {
   const changed = new Set<string>();
   for (const text of statements) {
     if (!text.includes('"balanced"') && !text.includes('"leftOut"')) continue;
     const predicate = predicateIn(text);
     if (predicate.outcome !== 'applied' || !BALANCING.test(predicate.operationType)) continue;
-    for (const serviceId of isLeftOut(predicate.details) ? known : ((predicate.details as { balanced?: string[] } | undefined)?.balanced ?? [])) changed.add(serviceId);
+    for (const serviceId of isLeftOut(predicate.details) ? [ALL] : ((predicate.details as { balanced?: string[] } | undefined)?.balanced ?? [])) changed.add(serviceId);
   }
   return [...changed];
 }
@@ -55,6 +58,8 @@ export class ServiceTable {
   readonly #services = new Map<string, Resolved>();
   /** Heights at which services were proved to have no decision any more, against older answers that are still under way. */
   readonly #goneAt = boundedCache<number>(10_000);
+  /** What is being read, and the last block that changed it. */
+  readonly #due = new Map<string, number>();
   /** Reads that failed and are to be tried again. */
   readonly #again = new Set<NodeJS.Timeout>();
   #unsubscribe: (() => void) | undefined;
@@ -83,9 +88,13 @@ export class ServiceTable {
   /** Can be called again where it failed. */
   async start(): Promise<void> {
     this.#unsubscribe ??= this.client.onBlock((block) => {
-      for (const serviceId of changedBy(block, this.#services.keys())) void this.#read(serviceId, block.header.height);
+      for (const serviceId of changedBy(block)) {
+        const isUnderWay = this.#due.has(serviceId);
+        this.#due.set(serviceId, block.header.height);
+        if (!isUnderWay) void this.#catchUp(serviceId);
+      }
     });
-    for (const { value } of await this.client.listState<LoadBalancingDecision>(stateKeys.balancing(''))) await this.#take(resolvedOf(value));
+    await this.#readAll();
     this.#synced = true;
   }
   stop(): void {
@@ -94,21 +103,36 @@ export class ServiceTable {
     for (const timer of this.#again) clearTimeout(timer);
   }
 
-  async #read(serviceId: string, minHeight: number): Promise<void> {
+  /** One read at a time, until no block has changed the service meanwhile. */
+  async #catchUp(serviceId: string): Promise<void> {
+    const height = this.#due.get(serviceId)!;
     try {
-      const { value, height } = await this.client.getState<LoadBalancingDecision>(stateKeys.balancing(serviceId), { minHeight });
-      if (value) await this.#take(resolvedOf(value));
-      else this.#forget(serviceId, height);
+      await (serviceId === ALL ? this.#readAll() : this.#read(serviceId, height));
+      if (this.#stopped || this.#due.get(serviceId) === height) this.#due.delete(serviceId);
+      else void this.#catchUp(serviceId);
     } catch (error) {
       if (this.#stopped) return;
       const { code, message } = describeError(error);
-      this.logger.warn(`service ${serviceId}: ${message}`, { code, height: minHeight });
+      this.logger.warn(`service ${serviceId}: ${message}`, { code, height });
       const timer = setTimeout(() => {
         this.#again.delete(timer);
-        void this.#read(serviceId, minHeight);
+        void this.#catchUp(serviceId);
       }, AGAIN_MS);
       this.#again.add(timer);
     }
+  }
+
+  /** As of the client's head or later. It forgets none: a decision goes only with its last endpoint, by a receipt that names the service. */
+  async #readAll(): Promise<void> {
+    for (const { value } of await this.client.listState<LoadBalancingDecision>(stateKeys.balancing(''))) {
+      if (!this.#isKnownAt(value.serviceId, value.height)) await this.#take(resolvedOf(value));
+    }
+  }
+
+  async #read(serviceId: string, minHeight: number): Promise<void> {
+    const { value, height } = await this.client.getState<LoadBalancingDecision>(stateKeys.balancing(serviceId), { minHeight });
+    if (value) await this.#take(resolvedOf(value));
+    else this.#forget(serviceId, height);
   }
 
   /** Answers may overtake one another. */
