@@ -48,16 +48,18 @@ it('waits beyond the time of a call for an answer that takes long to gather', as
 });
 
 /** Three answer with `status`; the fourth refuses so many times with 503 and `code`, and then answers. */
-async function askBeside(status: number, code: string, times: number, timeoutMs = 60_000): Promise<string> {
+async function askBeside(status: number, code: string, times: number, more: object = {}): Promise<string> {
   const refusal = (said: string) => JSON.stringify({ error: { code: said, message: said } });
   const others = await Promise.all([0, 1, 2].map(() => serve((_, response) => void response.writeHead(status).end(refusal('none here')))));
   const archive = await serve((_, response) => void (times-- > 0 ? response.writeHead(503).end(refusal(code)) : response.end('"part"')));
-  return validatorsOf(new EndpointPool([...others, archive], timing)).ask({ path: '/v1/history', read: String, timeoutMs, isLarge: true });
+  return validatorsOf(new EndpointPool([...others, archive], timing)).ask({ path: '/v1/history', read: String, timeoutMs: 60_000, isLarge: true, ...more });
 }
 
 it('asks the only archive again that was busy', async () => expect(await askBeside(410, 'Busy', 3)).toBe('part'));
 
 it('tells of an archive that stays busy, and does not say that all have dropped it', () =>
-  expect(askBeside(410, 'Busy', Infinity, 1_000)).rejects.toMatchObject({ code: 'Pruned', message: expect.stringContaining('503: Busy') as string, details: { isUnanimous: false } }));
+  expect(askBeside(410, 'Busy', Infinity, { timeoutMs: 1_000 })).rejects.toMatchObject({ code: 'Pruned', message: expect.stringContaining('503: Busy') as string, details: { isUnanimous: false } }));
+
+it('does not wait for one that is busy with something small, which no honest one is', () => expect(askBeside(410, 'Busy', 1, { isLarge: undefined })).rejects.toMatchObject({ code: 'Pruned' }));
 
 it.each([[404, 'Busy', 'NotFound'], [410, 'Internal', 'Pruned']])('where the others answer %i, one that says %s is not waited for', (status, said, code) => expect(askBeside(status, said, 1)).rejects.toMatchObject({ code }));

@@ -74,7 +74,7 @@ export class Validators {
       // The last round may end for want of time; what validators said before that tells more.
       if (told.length === 0 || answersIn(faults) >= Math.max(1, answersIn(told))) told = faults;
       const missing = faults.filter(({ kind }) => ABSENT.includes(kind)).length;
-      if (missing > this.faulty && !mayYetAnswer(faults)) throw this.failure(question, faults, enough);
+      if (missing > this.faulty && !mayYetAnswer(faults, question.isLarge)) throw this.failure(question, faults, enough);
       if (performance.now() + pause >= deadline) throw this.failure(question, told, enough);
       await sleep(pause);
     }

@@ -45,8 +45,11 @@ function kindOf(error: unknown): FaultKind {
 
 export const ABSENT: readonly FaultKind[] = ['gone', 'missing'];
 
-/** One that is behind may be the archive; so may one that is busy, where others have dropped what is asked for. */
-export const mayYetAnswer = (faults: readonly Fault[]): boolean => faults.some(({ kind, isBusy }) => kind === 'behind' || (isBusy && faults.some((other) => other.kind === 'gone')));
+/** One that is behind may be the archive; so may one that is busy, where others have dropped something large. */
+export function mayYetAnswer(faults: readonly Fault[], isLarge = false): boolean {
+  const waitsForBusy = isLarge && faults.some(({ kind }) => kind === 'gone');
+  return faults.some(({ kind, isBusy }) => kind === 'behind' || (isBusy && waitsForBusy));
+}
 
 interface Asked {
   /** Answers that were needed. */

@@ -10,7 +10,7 @@ import type { FinalisedBlock, LoadBalancingDecision } from '../../chain/types.js
 import { silentLogger } from '../testing/silentLogger.js';
 import { dnsAnswer, overUdp, serviceOf } from './dnsAnswer.js';
 import { startDnsServer, startDnsTcpServer, startHttpServer } from './servers.js';
-import { ALL, changedBy, resolvedOf, ServiceTable } from './serviceTable.js';
+import { changedBy, OTHERS, resolvedOf, ServiceTable } from './serviceTable.js';
 
 const decided = (weights: Record<string, number>, height = 5): LoadBalancingDecision => ({
   serviceId: 'payments/api',
@@ -221,6 +221,6 @@ describe('the servers', () => {
   });
   it('read all services again where a receipt has no room to name those that changed', () => {
     const predicate = { operationType: 'node.remove', outcome: 'applied', details: { leftOut: 'too long' } };
-    expect(changedBy({ statements: [JSON.stringify({ predicate })] } as unknown as FinalisedBlock)).toEqual([ALL]);
+    expect(changedBy({ statements: [JSON.stringify({ predicate })] } as unknown as FinalisedBlock, ['a/b'])).toEqual(['a/b', OTHERS]);
   });
 });

@@ -11,14 +11,14 @@ type Change = 'named' | 'leftOut' | 'removed';
 /** A read is answered as of when it was asked, once the test says so. */
 class ModelChain {
   readonly decisions = new Map<string, LoadBalancingDecision>();
-  readonly open: ((fails: boolean) => void)[] = [];
+  readonly open: { what: 'one' | 'list'; end: (fails: boolean) => void }[] = [];
   #height = 0;
   #listener: ((block: FinalisedBlock) => void) | undefined;
 
   readonly client = {
     onBlock: (listener: (block: FinalisedBlock) => void) => ((this.#listener = listener), () => (this.#listener = undefined)),
-    getState: (key: string) => this.#later({ value: this.decisions.get(key), height: this.#height }),
-    listState: () => this.#later([...this.decisions].map(([key, value]) => ({ key, value }))),
+    getState: (key: string) => this.#later('one', { value: this.decisions.get(key), height: this.#height }),
+    listState: () => this.#later('list', [...this.decisions].map(([key, value]) => ({ key, value }))),
   } as unknown as ChainClient;
 
   block(serviceId: string, change: Change): void {
@@ -30,13 +30,23 @@ class ModelChain {
     this.#listener?.({ header: { height }, statements: [JSON.stringify({ predicate })] } as unknown as FinalisedBlock);
   }
 
-  #later<T>(answer: T): Promise<T> {
-    return new Promise((resolve, reject) => this.open.push((fails) => (fails ? reject(new Error('no answer')) : resolve(answer))));
+  #later<T>(what: 'one' | 'list', answer: T): Promise<T> {
+    return new Promise((resolve, reject) => this.open.push({ what, end: (fails) => (fails ? reject(new Error('no answer')) : resolve(answer)) }));
   }
 }
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
+
+async function started(): Promise<{ chain: ModelChain; table: ServiceTable }> {
+  const chain = new ModelChain();
+  chain.block('a/one', 'named');
+  const table = new ServiceTable(chain.client, silentLogger());
+  const synced = table.start();
+  chain.open.pop()!.end(false);
+  await synced;
+  return { chain, table };
+}
 
 const aSecond = () => vi.advanceTimersByTimeAsync(1_000);
 const block = fc.record({ serviceId: fc.constantFrom('a/one', 'a/two', 'b/one'), change: fc.constantFrom<Change>('named', 'leftOut', 'removed') });
@@ -49,15 +59,15 @@ it('ends with what the chain decided, and never goes back to an older decision',
     const told = new Map<string, number[]>();
     const table = new ServiceTable(chain.client, silentLogger(), ({ serviceId, height }) => told.set(serviceId, [...(told.get(serviceId) ?? []), height]));
     const start = (): Promise<void> => table.start().catch(start);
-    const started = start();
+    const synced = start();
     for (const event of events) {
       if (event === 'wait') await aSecond();
       else if ('change' in event) chain.block(event.serviceId, event.change);
-      else chain.open.splice(event.nth % chain.open.length, 1)[0]?.(event.fails);
+      else chain.open.splice(event.nth % chain.open.length, 1)[0]?.end(event.fails);
       await vi.advanceTimersByTimeAsync(0);
     }
-    for (await aSecond(); chain.open.length > 0; await aSecond()) chain.open.pop()!(false);
-    await started;
+    for (await aSecond(); chain.open.length > 0; await aSecond()) chain.open.pop()!.end(false);
+    await synced;
     expect(new Set(table.list())).toEqual(new Set([...chain.decisions.values()].map(resolvedOf)));
     for (const heights of told.values()) expect(heights).toEqual([...new Set(heights)].toSorted((a, b) => a - b));
   }), { numRuns: 300 }));
@@ -68,30 +78,46 @@ it('forgets a service that has no decision any more, whatever older answer comes
   const told: number[] = [];
   const table = new ServiceTable(chain.client, silentLogger(), ({ targets }) => told.push(targets.length));
   const newestAnswered = async () => {
-    chain.open.pop()!(false);
+    chain.open.pop()!.end(false);
     await aSecond();
     return table.list().map(({ height }) => height);
   };
   void table.start();
   expect(await newestAnswered()).toEqual([1]);
-  chain.block('a/one', 'leftOut');
+  // Each further start is a list that a read overtakes, or that overtakes one.
+  chain.block('a/one', 'named');
+  void table.start();
+  chain.open.reverse();
   chain.block('a/one', 'removed');
-  expect([await newestAnswered(), await newestAnswered()]).toEqual([[], []]);
+  expect([await newestAnswered(), await newestAnswered(), await newestAnswered()]).toEqual([[2], [], []]);
   chain.block('a/one', 'removed');
-  chain.block('a/one', 'leftOut');
-  expect([await newestAnswered(), await newestAnswered()]).toEqual([[5], [5]]);
-  expect(told).toEqual([1, 0, 1]);
+  chain.block('a/one', 'named');
+  void table.start();
+  expect([await newestAnswered(), await newestAnswered(), await newestAnswered()]).toEqual([[5], [5], [5]]);
+  expect(told).toEqual([1, 1, 0, 1]);
 });
 
-it.each<Change>(['named', 'leftOut'])('reads once at a time while reads fail and blocks change a service (%s), and no more when it is stopped', async (change) => {
-  const chain = new ModelChain();
-  chain.block('a/one', 'named');
-  const table = new ServiceTable(chain.client, silentLogger());
-  const started = table.start();
-  chain.open.pop()!(false);
-  await started;
+it('reads the services that it knows without waiting for the list, which whoever has a node can make long, and new ones side by side', async () => {
+  const { chain, table } = await started();
+  chain.block('b/one', 'leftOut');
+  chain.block('b/two', 'leftOut');
+  chain.block('a/one', 'leftOut');
+  const answerAll = async (asked: string) => {
+    for (const read of chain.open.filter(({ what }) => what === asked)) chain.open.splice(chain.open.indexOf(read), 1)[0]!.end(false);
+    await aSecond();
+  };
+  await answerAll('one');
+  await answerAll('one');
+  expect(table.list()).toMatchObject([{ serviceId: 'a/one', height: 4 }]);
+  await answerAll('list');
+  await answerAll('list');
+  expect(chain.open.map(({ what }) => what)).toEqual(['one', 'one']);
+});
+
+it.each<[Change, string[]]>([['named', ['one']], ['leftOut', ['list', 'one']]])('reads once at a time while reads fail and blocks change a service (%s), and no more when it is stopped', async (change, open) => {
+  const { chain, table } = await started();
   const failAll = async () => {
-    for (const end of chain.open.splice(0)) end(true);
+    for (const { end } of chain.open.splice(0)) end(true);
     await vi.advanceTimersByTimeAsync(0);
   };
   for (let second = 0; second < 100; second++) {
@@ -99,7 +125,7 @@ it.each<Change>(['named', 'leftOut'])('reads once at a time while reads fail and
     chain.block('a/one', change);
     await aSecond();
   }
-  expect(chain.open).toHaveLength(1);
+  expect(chain.open.map(({ what }) => what).toSorted()).toEqual(open);
   await failAll();
   table.stop();
   expect(vi.getTimerCount()).toBe(0);

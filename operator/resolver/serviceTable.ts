@@ -37,17 +37,17 @@ export async function nodesOf(accounts: NodeAccounts, { targets, height }: Resol
 
 const BALANCING = /^(endpoint\.|node\.remove$)/;
 
-/** In place of a service's id: each one, also those that are not known yet. */
-export const ALL = '*';
+/** In place of a service's id: those that are not known yet, which only a list shows. */
+export const OTHERS = '*';
 
-/** Services whose sharing a block changed; ALL where a receipt has no room to name them. */
-export function changedBy({ statements }: FinalisedBlock): string[] {
+/** Services whose sharing a block changed; all that are `known`, and OTHERS, where a receipt has no room to name them. */
+export function changedBy({ statements }: FinalisedBlock, known: Iterable<string> = []): string[] {
   const changed = new Set<string>();
   for (const text of statements) {
     if (!text.includes('"balanced"') && !text.includes('"leftOut"')) continue;
     const predicate = predicateIn(text);
     if (predicate.outcome !== 'applied' || !BALANCING.test(predicate.operationType)) continue;
-    for (const serviceId of isLeftOut(predicate.details) ? [ALL] : ((predicate.details as { balanced?: string[] } | undefined)?.balanced ?? [])) changed.add(serviceId);
+    for (const serviceId of isLeftOut(predicate.details) ? [...known, OTHERS] : ((predicate.details as { balanced?: string[] } | undefined)?.balanced ?? [])) changed.add(serviceId);
   }
   return [...changed];
 }
@@ -88,13 +88,9 @@ export class ServiceTable {
   /** Can be called again where it failed. */
   async start(): Promise<void> {
     this.#unsubscribe ??= this.client.onBlock((block) => {
-      for (const serviceId of changedBy(block)) {
-        const isUnderWay = this.#due.has(serviceId);
-        this.#due.set(serviceId, block.header.height);
-        if (!isUnderWay) void this.#catchUp(serviceId);
-      }
+      for (const serviceId of changedBy(block, this.#services.keys())) this.#changed(serviceId, block.header.height);
     });
-    await this.#readAll();
+    for (const { value } of await this.#list()) await this.#take(resolvedOf(value));
     this.#synced = true;
   }
   stop(): void {
@@ -103,11 +99,17 @@ export class ServiceTable {
     for (const timer of this.#again) clearTimeout(timer);
   }
 
+  #changed(serviceId: string, height: number): void {
+    const due = this.#due.get(serviceId);
+    this.#due.set(serviceId, Math.max(height, due ?? 0));
+    if (due === undefined && !this.#stopped) void this.#catchUp(serviceId);
+  }
+
   /** One read at a time, until no block has changed the service meanwhile. */
   async #catchUp(serviceId: string): Promise<void> {
     const height = this.#due.get(serviceId)!;
     try {
-      await (serviceId === ALL ? this.#readAll() : this.#read(serviceId, height));
+      await (serviceId === OTHERS ? this.#findOthers() : this.#read(serviceId, height));
       if (this.#stopped || this.#due.get(serviceId) === height) this.#due.delete(serviceId);
       else void this.#catchUp(serviceId);
     } catch (error) {
@@ -122,11 +124,14 @@ export class ServiceTable {
     }
   }
 
-  /** As of the client's head or later. It forgets none: a decision goes only with its last endpoint, by a receipt that names the service. */
-  async #readAll(): Promise<void> {
-    for (const { value } of await this.client.listState<LoadBalancingDecision>(stateKeys.balancing(''))) {
-      if (!this.#isKnownAt(value.serviceId, value.height)) await this.#take(resolvedOf(value));
-    }
+  /** As of the client's head or later. */
+  #list(): Promise<{ value: LoadBalancingDecision }[]> {
+    return this.client.listState<LoadBalancingDecision>(stateKeys.balancing(''));
+  }
+
+  /** Each is read by itself, so that none waits for another's nodes. */
+  async #findOthers(): Promise<void> {
+    for (const { value } of await this.#list()) if (!this.#isKnownAt(value.serviceId, value.height)) this.#changed(value.serviceId, value.height);
   }
 
   async #read(serviceId: string, minHeight: number): Promise<void> {
