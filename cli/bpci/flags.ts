@@ -55,7 +55,7 @@ export const validatorChangesOption = (): Option =>
 
 /** Ms since the epoch. The 30th of February would be the 2nd of March, and a time without its zone that of this machine. */
 export function utcTime(text: string): number {
-  const time = /^\d{4}-\d{2}-\d{2}(?:T\d{2}:\d{2}(?::\d{2}(?:\.\d{1,3})?)?Z)?$/.test(text) ? Date.parse(text) : NaN;
+  const time = /^\d{4}-\d{2}-\d{2}(?:T(?:[01]\d|2[0-3]):\d{2}(?::\d{2}(?:\.\d{1,3})?)?Z)?$/.test(text) ? Date.parse(text) : NaN;
   if (Number.isNaN(time) || isPastEndOfMonth(text)) throw new InvalidArgumentError('Expected a day or time in UTC, as 2026-11-01 or 2026-11-01T12:00:00Z.');
   return time;
 }
