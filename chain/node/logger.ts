@@ -52,3 +52,9 @@ export function createLogger({ level, validator, file, console }: { level: LogLe
     transports,
   });
 }
+
+export function logOperationFaults(logger: Logger, faults: readonly { transactionId: string; error: unknown }[]): void {
+  for (const { transactionId, error } of faults) {
+    logger.error('an operation failed in a way no rule foresees', { code: 'OperationFault', transactionId, error: error instanceof Error ? error.stack : String(error) });
+  }
+}

@@ -29,7 +29,7 @@ import { Intake } from './intake.js';
 import { PeerMesh } from './links/peerMesh.js';
 import { startOfRun } from './links/startOfRun.js';
 import { levelAnswers, levelQuestions } from './levels/levelLinks.js';
-import type { Logger } from './logger.js';
+import { logOperationFaults, type Logger } from './logger.js';
 import { Mempool } from './mempool.js';
 import { listenForMetrics, NodeMetrics } from './metrics.js';
 import { Moment } from './moment.js';
@@ -374,7 +374,7 @@ export class Validator {
     this.#pool.expire(height + 1);
     if (block.transactions.length > 0) this.#pace.blockFinal();
     watchWithholding(this.#withholding, this.#chain, executed, { logger: this.hooks.logger, metrics: this.metrics, syncing: this.#sync.syncing });
-    for (const { transactionId, error } of execution.faults) this.hooks.logger.error('an operation failed in a way no rule foresees', { code: 'OperationFault', transactionId, error: error instanceof Error ? error.stack : String(error) });
+    logOperationFaults(this.hooks.logger, execution.faults);
     // Before the cosigner takes what others sent of this block already: it asks when the block was durable.
     this.#reports.committed(executed, isPast);
     const cosignature = !this.#chain.isBeforeTrustedSet && this.#cosigner.committed(block.header, this.#chain.setAt(height).set, execution.statements);
