@@ -21,13 +21,15 @@ class ModelChain {
     listState: () => this.#later('list', [...this.decisions].map(([key, value]) => ({ key, value }))),
   } as unknown as ChainClient;
 
-  block(serviceId: string, change: Change): void {
+  /** Resolves when the reads that it causes have begun. */
+  async block(serviceId: string, change: Change): Promise<void> {
     const height = ++this.#height;
     if (change === 'removed') this.decisions.delete(stateKeys.balancing(serviceId));
     else this.decisions.set(stateKeys.balancing(serviceId), { serviceId, routingWeights: { [`http://10.0.0.1:${height}`]: 1_000 }, performanceMetrics: {}, height, time: 0 });
     const details = change === 'leftOut' ? { leftOut: 'too long' } : { balanced: [serviceId] };
     const predicate = { operationType: change === 'removed' ? 'endpoint.remove' : 'endpoint.beat', outcome: 'applied', details };
     this.#listener?.({ header: { height }, statements: [JSON.stringify({ predicate })] } as unknown as FinalisedBlock);
+    await vi.advanceTimersByTimeAsync(0);
   }
 
   #later<T>(what: 'one' | 'list', answer: T): Promise<T> {
@@ -40,7 +42,7 @@ afterEach(() => void vi.useRealTimers());
 
 async function started(): Promise<{ chain: ModelChain; table: ServiceTable }> {
   const chain = new ModelChain();
-  chain.block('a/one', 'named');
+  await chain.block('a/one', 'named');
   const table = new ServiceTable(chain.client, silentLogger());
   const synced = table.start();
   chain.open.pop()!.end(false);
@@ -55,14 +57,14 @@ const answer = fc.record({ nth: fc.nat(3), fails: fc.boolean() });
 it('ends with what the chain decided, and never goes back to an older decision', () =>
   fc.assert(fc.asyncProperty(fc.array(block), fc.array(fc.oneof(block, answer, fc.constant('wait' as const)), { maxLength: 40, size: 'max' }), async (before, events) => {
     const chain = new ModelChain();
-    for (const { serviceId, change } of before) chain.block(serviceId, change);
+    for (const { serviceId, change } of before) await chain.block(serviceId, change);
     const told = new Map<string, number[]>();
     const table = new ServiceTable(chain.client, silentLogger(), ({ serviceId, height }) => told.set(serviceId, [...(told.get(serviceId) ?? []), height]));
     const start = (): Promise<void> => table.start().catch(start);
     const synced = start();
     for (const event of events) {
       if (event === 'wait') await aSecond();
-      else if ('change' in event) chain.block(event.serviceId, event.change);
+      else if ('change' in event) await chain.block(event.serviceId, event.change);
       else chain.open.splice(event.nth % chain.open.length, 1)[0]?.end(event.fails);
       await vi.advanceTimersByTimeAsync(0);
     }
@@ -74,7 +76,7 @@ it('ends with what the chain decided, and never goes back to an older decision',
 
 it('forgets a service that has no decision any more, whatever older answer comes late, until it has one again', async () => {
   const chain = new ModelChain();
-  chain.block('a/one', 'named');
+  await chain.block('a/one', 'named');
   const told: number[] = [];
   const table = new ServiceTable(chain.client, silentLogger(), ({ targets }) => told.push(targets.length));
   const newestAnswered = async () => {
@@ -85,13 +87,13 @@ it('forgets a service that has no decision any more, whatever older answer comes
   void table.start();
   expect(await newestAnswered()).toEqual([1]);
   // Each further start is a list that a read overtakes, or that overtakes one.
-  chain.block('a/one', 'named');
+  await chain.block('a/one', 'named');
   void table.start();
   chain.open.reverse();
-  chain.block('a/one', 'removed');
+  await chain.block('a/one', 'removed');
   expect([await newestAnswered(), await newestAnswered(), await newestAnswered()]).toEqual([[2], [], []]);
-  chain.block('a/one', 'removed');
-  chain.block('a/one', 'named');
+  await chain.block('a/one', 'removed');
+  await chain.block('a/one', 'named');
   void table.start();
   expect([await newestAnswered(), await newestAnswered(), await newestAnswered()]).toEqual([[5], [5], [5]]);
   expect(told).toEqual([1, 1, 0, 1]);
@@ -99,9 +101,9 @@ it('forgets a service that has no decision any more, whatever older answer comes
 
 it('reads the services that it knows without waiting for the list, which whoever has a node can make long, and new ones side by side', async () => {
   const { chain, table } = await started();
-  chain.block('b/one', 'leftOut');
-  chain.block('b/two', 'leftOut');
-  chain.block('a/one', 'leftOut');
+  await chain.block('b/one', 'leftOut');
+  await chain.block('b/two', 'leftOut');
+  await chain.block('a/one', 'leftOut');
   const answerAll = async (asked: string) => {
     for (const read of chain.open.filter(({ what }) => what === asked)) chain.open.splice(chain.open.indexOf(read), 1)[0]!.end(false);
     await aSecond();
@@ -122,7 +124,7 @@ it.each<[Change, string[]]>([['named', ['one']], ['leftOut', ['list', 'one']]])(
   };
   for (let second = 0; second < 100; second++) {
     await failAll();
-    chain.block('a/one', change);
+    await chain.block('a/one', change);
     await aSecond();
   }
   expect(chain.open.map(({ what }) => what).toSorted()).toEqual(open);

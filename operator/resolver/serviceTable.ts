@@ -7,6 +7,7 @@ import { isLeftOut } from '../ledger/isLeftOut.js';
 import { isOfCluster, type NodeAccounts } from '../ledger/nodeAccounts.js';
 import { describeError } from '../../kube/describeError.js';
 import type { Logger } from '../runtime/logger.js';
+import { WorkQueue } from '../runtime/workQueue.js';
 
 export interface Target {
   url: string;
@@ -58,10 +59,10 @@ export class ServiceTable {
   readonly #services = new Map<string, Resolved>();
   /** Heights at which services were proved to have no decision any more, against older answers that are still under way. */
   readonly #goneAt = boundedCache<number>(10_000);
-  /** What is being read, and the last block that changed it. */
-  readonly #due = new Map<string, number>();
-  /** Reads that failed and are to be tried again. */
-  readonly #again = new Set<NodeJS.Timeout>();
+  /** What blocks have changed; each is read once at a time. */
+  readonly #changed = new WorkQueue({ baseMs: AGAIN_MS, maxMs: AGAIN_MS, random: Math.random });
+  /** Of the last block. */
+  #height = 0;
   #unsubscribe: (() => void) | undefined;
   #synced = false;
   #stopped = false;
@@ -87,40 +88,37 @@ export class ServiceTable {
 
   /** Can be called again where it failed. */
   async start(): Promise<void> {
-    this.#unsubscribe ??= this.client.onBlock((block) => {
-      for (const serviceId of changedBy(block, this.#services.keys())) this.#changed(serviceId, block.header.height);
-    });
+    if (!this.#unsubscribe) {
+      this.#unsubscribe = this.client.onBlock((block) => {
+        this.#height = block.header.height;
+        for (const serviceId of changedBy(block, this.#services.keys())) this.#changed.add(serviceId);
+      });
+      void this.#follow();
+    }
     for (const { value } of await this.#list()) await this.#take(resolvedOf(value));
     this.#synced = true;
   }
   stop(): void {
     this.#stopped = true;
     this.#unsubscribe?.();
-    for (const timer of this.#again) clearTimeout(timer);
+    this.#changed.close();
   }
 
-  #changed(serviceId: string, height: number): void {
-    const due = this.#due.get(serviceId);
-    this.#due.set(serviceId, Math.max(height, due ?? 0));
-    if (due === undefined && !this.#stopped) void this.#catchUp(serviceId);
+  /** No service waits for another. */
+  async #follow(): Promise<void> {
+    for (let serviceId; (serviceId = await this.#changed.take()) !== undefined; ) void this.#catchUp(serviceId, this.#height);
   }
 
-  /** One read at a time, until no block has changed the service meanwhile. */
-  async #catchUp(serviceId: string): Promise<void> {
-    const height = this.#due.get(serviceId)!;
+  async #catchUp(serviceId: string, height: number): Promise<void> {
     try {
       await (serviceId === OTHERS ? this.#findOthers() : this.#read(serviceId, height));
-      if (this.#stopped || this.#due.get(serviceId) === height) this.#due.delete(serviceId);
-      else void this.#catchUp(serviceId);
     } catch (error) {
       if (this.#stopped) return;
       const { code, message } = describeError(error);
       this.logger.warn(`service ${serviceId}: ${message}`, { code, height });
-      const timer = setTimeout(() => {
-        this.#again.delete(timer);
-        void this.#catchUp(serviceId);
-      }, AGAIN_MS);
-      this.#again.add(timer);
+      this.#changed.addAfter(serviceId, AGAIN_MS);
+    } finally {
+      this.#changed.done(serviceId);
     }
   }
 
@@ -131,7 +129,7 @@ export class ServiceTable {
 
   /** Each is read by itself, so that none waits for another's nodes. */
   async #findOthers(): Promise<void> {
-    for (const { value } of await this.#list()) if (!this.#isKnownAt(value.serviceId, value.height)) this.#changed(value.serviceId, value.height);
+    for (const { value } of await this.#list()) if (!this.#isKnownAt(value.serviceId, value.height)) this.#changed.add(value.serviceId);
   }
 
   async #read(serviceId: string, minHeight: number): Promise<void> {
