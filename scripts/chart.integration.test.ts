@@ -122,6 +122,17 @@ it('is refused without the files that it links to, as Flux packs it', async () =
   }
 });
 
+it('has labels that Kubernetes takes when Flux has added a digest to its version', async () => {
+  const folder = mkdtempSync(path.join(os.tmpdir(), 'enc-chart-'));
+  try {
+    await run(['package', chart, '--version', '9.0.0+053cf72ae017', '--destination', folder]);
+    const { stdout } = await template(path.join(folder, 'mainnet-9.0.0+053cf72ae017.tgz'));
+    expect(new Set(stdout.match(/(?<=^ +)helm\.sh\/chart: .*/gm))).toEqual(new Set(['helm.sh/chart: mainnet-9.0.0_053cf72ae017']));
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
+});
+
 it.each([[true, ['view', 'edit']], [false, []]])('with rbac.aggregate=%s, adds to Kubernetes’ roles %j', async (aggregate, roles) => {
   const { stdout } = await template(chart, '--set', `rbac.aggregate=${aggregate}`);
   expect(stdout).toContain('name: mainnet-edit');
