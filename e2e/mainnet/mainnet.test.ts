@@ -152,6 +152,10 @@ describe('a mainnet that helm installed', () => {
     });
   });
 
+  it('passes helm test once more on the same chain, beside the examples, of which one forbids a flow', async () => {
+    await expectHelmTest(/15 of 17 facts hold, 0 do not, 2 could not/);
+  });
+
   it.each([
     ['an unknown data class', { dataClassification: 'TopSecret' }, /dataClassification.*(?:Unsupported value|supported values)/s],
     ['a destination outside the EU', { destinationRegions: ['US'] }, /geographic-data-sovereignty|outside EU/],

@@ -38,16 +38,18 @@ interface Assessment {
   'assessment-results': { results: { findings: { target: { 'target-id': string; status: { state: string } } }[]; observations: { 'relevant-evidence'?: unknown[] }[] }[] };
 }
 
-export async function tenantIsReportedOn(story: StoryContext): Promise<Fact> {
+/** `period`: flags of the report; without any it is about all times. */
+export async function tenantIsReportedOn(story: StoryContext, period: string[] = []): Promise<Fact> {
   const folder = path.join(story.storyDir, 'compliance');
   rmSync(folder, { recursive: true, force: true });
   const agreement = story.named('payments-agreement');
-  const { code, stdout, stderr } = await story.enc(['report', '--in', story.namespace, '--agreement', agreement, '--out', folder]);
+  const asked = ['report', '--in', story.namespace, '--agreement', agreement, ...period];
+  const { code, stdout, stderr } = await story.enc([...asked, '--out', folder]);
   const result = code === 0 ? (JSON.parse(readFileSync(path.join(folder, 'assessment-results.json'), 'utf8')) as Assessment)['assessment-results'].results[0] : undefined;
   const states = new Map(result?.findings.map(({ target }) => [target['target-id'], target.status.state]));
   return {
     title: "The tenant's compliance under its agreement, each statement with its receipts",
-    command: `kubectl enc report --in ${story.namespace} --agreement ${agreement} --out .enc/story/compliance`,
+    command: `kubectl enc ${asked.join(' ')} --out .enc/story/compliance`,
     holds: code === 0 && states.get('certified-placement') === 'satisfied' && states.has(`policy-${story.named('geographic-data-sovereignty')}`),
     verdict: code === 0 ? 'reported' : 'not reported',
     reason: code === 0 ? stdout.trim().split('\n').at(-1)! : firstLine(stderr),

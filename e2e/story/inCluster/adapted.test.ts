@@ -52,6 +52,12 @@ describe('an example in a cluster that others use', () => {
     expect([pod.nodeSelector, pod.containers[0]]).toEqual([{}, expect.objectContaining(here.container)]);
   });
 
+  it('has pods that its own policy selects, and that of the examples does not', () => {
+    const [policy, workload] = ['72-public-reports-place.yaml', '73-public-reports.yaml'].map((file) => adapted(example(file), here).spec);
+    const labels = { app: 'mainnet-test-public-reports' };
+    expect([policy, workload]).toMatchObject([{ rules: [{ match: { podSelector: { matchLabels: labels } } }] }, { template: { metadata: { labels } } }]);
+  });
+
   it('changes home and the EU, so that data from home goes abroad as it did', () => {
     const spec = (file: string, home: string) => adapted(example(file), { ...here, home }).spec;
     expect(spec('60-us-export.yaml', 'US')).toMatchObject({ dataRegion: 'US', template: { spec: { nodeSelector: { 'enc.metanode.io/region': 'EU' } } } });

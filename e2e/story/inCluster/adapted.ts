@@ -29,6 +29,12 @@ export const partyIn = (clusterId: string, party: string): string => `${party}-$
 const moved = <T>(value: T, home: string): T =>
   JSON.parse(JSON.stringify(value), (_, text: unknown) => (text === ABROAD ? home : text === home ? ABROAD : text)) as T;
 
+/** So that the examples themselves, which people apply first, do not select the story's pods. */
+function renameApp(labels: unknown, namespace: string): void {
+  const app = (labels as Record<string, string> | undefined)?.app;
+  if (app !== undefined) part(labels).app = namedIn(namespace, app);
+}
+
 export function adapted(example: StoryObject, adaptation: Adaptation): StoryObject {
   const object = moved(example, adaptation.home);
   const { name, uid } = adaptation.namespace;
@@ -38,6 +44,7 @@ export function adapted(example: StoryObject, adaptation: Adaptation): StoryObje
     object.metadata.namespace = name;
     spec.clusterRef = namedIn(name, spec.clusterRef as string);
     if (spec.agreementRefs) spec.agreementRefs = named(spec.agreementRefs);
+    renameApp(part(part(spec.template).metadata).labels, name);
     const pod = part(part(spec.template).spec);
     delete (pod.nodeSelector as Fields | undefined)?.[REAL_NODE];
     pod.containers = (pod.containers as Fields[]).map((container) => ({ ...container, ...adaptation.container }));
@@ -58,7 +65,10 @@ const clusterWide: Record<string, (spec: Fields, adaptation: Adaptation, named: 
     Object.assign(part(spec.validators), { size: validators.endpoints.length, ...validators });
   },
   BisoPolicy(spec, { namespace }) {
-    for (const rule of spec.rules as Fields[]) rule.match = { ...part(rule.match), namespaceSelector: only(namespace.name) };
+    for (const rule of spec.rules as { match?: Fields & { podSelector?: Fields } }[]) {
+      rule.match = { ...rule.match, namespaceSelector: only(namespace.name) };
+      renameApp(rule.match.podSelector?.matchLabels, namespace.name);
+    }
   },
   TrafficRule(spec, { namespace }) {
     spec.source = { ...part(spec.source), namespaceSelector: only(namespace.name) };

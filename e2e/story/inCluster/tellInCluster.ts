@@ -1,5 +1,6 @@
 // The story in a cluster that others use: every fact that needs neither another's key nor a program to be killed, each told on its own, and nothing left of it.
 import { reasonOf } from '../../../api/reasonOf.js';
+import { stateKeys, type AgreementRecord } from '../../../chain/types.js';
 import { Refused, type StoryKind } from '../clusterAccess.js';
 import { isUntold, type CertifiedReceipt, type Fact, type Told } from '../fact.js';
 import { placementIsExplained, tenantIsReportedOn, verdictIsDecidedAgain } from '../facts/accounting.js';
@@ -29,6 +30,16 @@ const needsNode = ({ regions }: InClusterStory) =>
 const needsTwoRegions = (story: InClusterStory) =>
   needsNode(story) || (new Set(story.regions).size > 1 ? '' : `all committed nodes are in ${story.home}: a pod is moved from one region to another`);
 
+/** Each telling has another agreement under the one name, and a report is about one: its period begins with the block that deployed this one. */
+async function reportedUnderItsAgreement(story: InClusterStory): Promise<Fact> {
+  const { client, named } = story;
+  const agreement = client.policySet().agreements.find(({ name }) => name === named('payments-agreement'));
+  if (!agreement) throw new Error('its agreement is not on the chain');
+  const { value } = await client.getState<AgreementRecord>(stateKeys.agreement(agreement.hash));
+  const { timestamp } = await client.headerAt(value!.height);
+  return tenantIsReportedOn(story, ['--from', new Date(timestamp).toISOString()]);
+}
+
 const PLACED = 'a workload is placed and runs';
 const REFUSED = 'a workload is refused';
 const VERIFIES = 'a receipt verifies offline';
@@ -47,7 +58,7 @@ const tellings = (agreementMs: number): Telling[] => [
   { title: 'a waiting pod is explained', tell: waitingPodIsExplained },
   { title: 'a running workload is moved', lacks: needsTwoRegions, tell: runningWorkloadIsMoved },
   { title: 'a connection is cut', lacks: needsNode, after: FLOWS, tell: connectionIsTerminated },
-  { title: 'the tenant is reported on', lacks: needsNode, after: PLACED, tell: tenantIsReportedOn },
+  { title: 'the tenant is reported on', lacks: needsNode, after: PLACED, tell: reportedUnderItsAgreement },
   { title: 'a placement is explained', lacks: needsNode, after: PLACED, tell: placementIsExplained },
   { title: VERIFIES, after: REFUSED, tell: receiptVerifiesOffline },
   { title: 'a changed receipt does not verify', after: VERIFIES, tell: changedReceiptFails },
