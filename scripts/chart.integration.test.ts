@@ -149,6 +149,10 @@ it('lets the rollout find and reach the validators', async () => {
   expect((await template(chart, '-s', 'templates/network-policies.yaml')).stdout).toMatch(/operator: In, values: \[.*\brollout\b/);
 });
 
+it('has Argo CD begin the rollout without waiting for the validators that it is to mend', async () => {
+  expect((await template(chart, '-s', 'templates/rollout.yaml')).stdout).toMatch(/kind: Job\n.*argocd.argoproj.io\/hook: Sync\n/s);
+});
+
 it('asks before a rollback who still votes, without a token, and not before an installation, which Argo CD cannot tell from an upgrade', async () => {
   const { stdout } = await template(chart, '-s', 'templates/shrink.yaml', '--is-upgrade', '--set', 'validators.replicas=5');
   expect(stdout).toMatch(/helm.sh\/hook: pre-rollback\n.*automountServiceAccountToken: false.*--replicas=5\n/s);

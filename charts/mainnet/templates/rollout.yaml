@@ -50,6 +50,9 @@ metadata:
   labels:
     {{- include "mainnet.labels" . | nindent 4 }}
     app.kubernetes.io/component: rollout
-  annotations: {{- toYaml $hook | nindent 4 }}
+  annotations:
+    {{- toYaml $hook | nindent 4 }}
+    # Argo CD would start it only when all is healthy, and so never for a validator whose cure is the upgrade. It applies StatefulSets before Jobs.
+    argocd.argoproj.io/hook: Sync
 spec:
   {{- include "mainnet.job" (dict "root" . "component" "rollout" "once" true "settings" true "args" (list "cluster" "rollout" "--settings=/settings/settings.json" (printf "--stateful-set=%s/%s" .Release.Namespace $validators))) | nindent 2 }}
