@@ -13,3 +13,5 @@ it.each<[string, object, boolean]>([
   ['without a block for long, while another is ahead', { halted, validators: [{ lastHeight: 9 }] }, false],
   ['cut off from all', { halted, peersConnected: 0 }, false],
 ])('a validator %s', (_what, status, ready) => expect(isReady(of(status))).toBe(ready));
+
+it.each([true, false])('a relay without a block for long is ready as it is up to date: %s', (upToDate) => expect(isReady(of({ halted, peersConnected: 0, upToDate }))).toBe(upToDate));

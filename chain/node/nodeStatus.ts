@@ -62,8 +62,8 @@ export function nodeStatus({ genesis, set, self, header, round, peers, heightOf,
  * In sync with the others. That a quorum is missing is not held against who is there: Kubernetes replaces all outdated pods at once that are not ready, where a
  * StatefulSet starts them in parallel, and a short halt during an update would become a long one.
  */
-export const isReady = ({ height, halted, syncing, peersConnected, validators }: NodeStatus): boolean =>
-  height > 0 && !syncing && (!halted || (peersConnected > 0 && validators.every(({ lastHeight }) => (lastHeight ?? 0) <= height)));
+export const isReady = ({ height, halted, syncing, upToDate, peersConnected, validators }: NodeStatus): boolean =>
+  height > 0 && !syncing && (!halted || (upToDate ?? (peersConnected > 0 && validators.every(({ lastHeight }) => (lastHeight ?? 0) <= height))));
 
 /** Undefined when it is ready. */
 export function whyNotReady(status: NodeStatus): string | undefined {

@@ -33,6 +33,8 @@ export interface NodeStatus {
   peersConnected: number;
   syncing: boolean;
   halted: Halt | null;
+  /** Of a relay, which has no peers: when it last looked, blocks came, or its sources answered and had no later one. */
+  upToDate?: boolean;
   mempool: { size: number; bytes: number };
   /** Transactions that validators said they have and left out of blocks with room for them: how many, and the oldest. */
   withheld?: { count: number; oldest: Withheld[] };

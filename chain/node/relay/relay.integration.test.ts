@@ -3,6 +3,7 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
 import path from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { createChainClient } from '../../client/chainClient.js';
 import type { ChainClient } from '../../client/types.js';
@@ -169,6 +170,18 @@ it('shows who is missing while the chain is halted, signed by a validator', asyn
   await set.kill('SIGKILL', 3);
   const said = await until('the halt to be noticed', async () => [bpci('why-halted', '--endpoint', url).stdout].find((text) => text.includes('missing')));
   expect(said).toMatch(/missing +validator-1, (.|\n)*missing +validator-3, (.|\n)*stated by +validator-2 at .*, signature valid/);
+});
+
+it('stays ready in the halt, for it has all that there is, and not once nobody tells it so', async () => {
+  const readyz = async () => (await fetch(`http://127.0.0.1:${ports[1]}/readyz`)).status;
+  await until('the relay to see the halt', async () => (await status()).halted !== null);
+  // It asks its sources every 19 s.
+  for (let second = 0; second < 21; second++) {
+    expect(await readyz()).toBe(200);
+    await sleep(1_000);
+  }
+  await set.kill('SIGKILL', 2);
+  await until('the relay to miss its only source', async () => (await readyz()) === 503);
 });
 
 it('with the genesis of another chain, says so and is never in sync', async () => {

@@ -94,6 +94,7 @@ export class Relay {
   /** Height of the others when it began to follow them: until it is there, what it serves is old. */
   #aim: number | undefined;
   #isBehind = false;
+  #isUpToDate = true;
   /** Of one that it has just taken: by the time it had the next, there might be a newer one again. */
   #isFromSnapshot = false;
   /** Since when it is told that the block after this height was dropped. */
@@ -200,7 +201,7 @@ export class Relay {
   status(): NodeStatus {
     const { genesis, name } = this.config;
     const { header } = this.#chain;
-    return nodeStatus({
+    const status = nodeStatus({
       genesis,
       set: this.#chain.setAt(header.height + 1).set,
       self: { key: this.#identity.publicKey, name },
@@ -214,6 +215,7 @@ export class Relay {
       mempool: { size: 0, bytes: 0 },
       withheld: { count: 0, oldest: [] },
     });
+    return { ...status, upToDate: this.#isUpToDate };
   }
 
   /** A chain that was made anew may have the name of this one. Not fatal: the source may lie, and what is here can still be exported. */
@@ -275,7 +277,9 @@ export class Relay {
     let before: Look | undefined;
     while (await sleep(everyMs, true, { signal: this.#stopped.signal }).catch(() => false)) {
       const isShort = this.#chain.height < (this.#aim ?? 0);
-      const others = isShort || Date.now() - this.#chain.header.timestamp > everyMs ? await this.#heightOfOthers().catch(() => undefined) : undefined;
+      const asks = isShort || Math.max(Date.now() - this.#chain.header.timestamp, this.#progress.agoMs) > everyMs;
+      const others = asks ? await this.#heightOfOthers().catch(() => undefined) : undefined;
+      this.#isUpToDate = !asks || this.#chain.height >= (others?.sure ?? Infinity);
       // At the start, one that lies may have been the only one to answer.
       if (isShort && others?.areMany) this.#aim = Math.min(this.#aim!, others.sure);
       const now = others && { own: this.#chain.height, ...others };
