@@ -76,7 +76,7 @@ export const frontierAnswer: Shape<{ size: number; frontier: string[] }> = open(
 export const STEPS_PATH = '/v1/validators/steps';
 export const stepsAnswer: Shape<{ steps: SetStep[] }> = open(object({ steps: array(setStepShape, 0, MAX_SET_STEPS) }), ['steps']);
 
-export const statusAnswer: Shape<{ height: number; syncing?: boolean }> = open(object({ height: integer() }, { syncing: literal(true, false) }), ['height', 'syncing']);
+export const statusAnswer: Shape<{ height: number; syncing?: boolean; upToDate?: boolean }> = open(object({ height: integer() }, { syncing: literal(true, false), upToDate: literal(true, false) }), ['height', 'syncing', 'upToDate']);
 
 export interface SubmissionAnswer {
   acknowledgements: Acknowledgement[];

@@ -33,7 +33,7 @@ export interface NodeStatus {
   peersConnected: number;
   syncing: boolean;
   halted: Halt | null;
-  /** Of a relay, which has no peers: when it last looked, blocks came, or its sources answered and had no later one. */
+  /** Of a relay, which has no peers: when it last looked, blocks came, or f+1 of its sources had the same last one. */
   upToDate?: boolean;
   mempool: { size: number; bytes: number };
   /** Transactions that validators said they have and left out of blocks with room for them: how many, and the oldest. */

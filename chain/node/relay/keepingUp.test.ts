@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { keepingUp, type Look } from './keepingUp.js';
+import { isUpToDate, keepingUp, type Look } from './keepingUp.js';
 
 const look = (own: number, sure: number, highest = sure): Look => ({ own, sure, highest });
 
@@ -15,3 +15,12 @@ it.each([
   ['falls behind with one that claims to be low', look(90, 1, 100), look(92, 1, 110), false, true],
   ['falls behind with one that claims to be high', look(90, 100, 1e9), look(92, 110, 1e9), true, true],
 ])('a relay that %s', (_, before, now, isBehind, isSlow) => expect(keepingUp(before, now)).toEqual({ isBehind, isSlow }));
+
+it.each([
+  ['two of four have its height', [{ height: 7 }, { height: 7 }], true],
+  ['a third claims more', [{ height: 7 }, { height: 7 }, { height: 1e9 }], true],
+  ['one answers, who may be cut off too', [{ height: 7 }], false],
+  ['they are ahead', [{ height: 7 }, { height: 8 }, { height: 8 }], false],
+  ['they began anew', [{ height: 2 }, { height: 2 }], false],
+  ['one of two is a relay that is cut off', [{ height: 7 }, { height: 7, upToDate: false }], false],
+])('a relay without blocks, where %s', (_, sources, expected) => expect(isUpToDate(7, sources, 2)).toBe(expected));

@@ -19,3 +19,10 @@ export function keepingUp(before: Look | undefined, now: Look | undefined): { is
   const isSlowBy = (figure: keyof Look) => isBehindBy(figure) && now.own - before.own <= 2 * Math.max(0, now[figure] - before[figure]);
   return { isBehind: isBehindBy('sure'), isSlow: isSlowBy('sure') || isSlowBy('highest') };
 }
+
+/**
+ * Whether a relay that gets no blocks has the last one: `enough` (f+1) of its sources have the same height, so that the rest are no quorum.
+ * One alone may be cut off itself, as a relay says that is not up to date.
+ */
+export const isUpToDate = (own: number, sources: readonly { height: number; upToDate?: boolean }[], enough: number): boolean =>
+  sources.filter(({ height, upToDate }) => height === own && upToDate !== false).length >= enough;

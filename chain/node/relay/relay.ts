@@ -41,7 +41,7 @@ import { SnapshotFiles } from '../snapshot/snapshotFiles.js';
 import { disk, makeDirectory, replaceFile } from '../storage/durableFile.js';
 import { acquireExclusiveLock, type ExclusiveLock } from '../storage/exclusiveLock.js';
 import { forwardSigned, type Forwarding } from './forwardSigned.js';
-import { keepingUp, type Look } from './keepingUp.js';
+import { isUpToDate, keepingUp, type Look } from './keepingUp.js';
 
 /** What it serves at rest is so much older than what the validators have, by blocks that change nothing but who was heard when. */
 const HOLD_MS = 9_000;
@@ -228,13 +228,15 @@ export class Relay {
   }
 
   /** Not of those that are catching up themselves. Rejects with TransportError when no other answers. */
-  async #heightOfOthers(): Promise<Omit<Look, 'own'> & { areMany: boolean }> {
+  async #heightOfOthers(): Promise<Omit<Look, 'own'> & { areMany: boolean; areLevel: boolean }> {
     const ask = async ({ transport }: Endpoint) => statusAnswer((await transport.request({ path: '/v1/status', timeoutMs: DEFAULT_TIMING.requestMs, most: SMALL, signal: this.#stopped.signal })).body, 'status');
-    const heights = (await Promise.allSettled(this.#pool.endpoints.map(ask))).flatMap((answer) => (answer.status === 'fulfilled' && !answer.value.syncing ? answer.value.height : []));
+    const answers = (await Promise.allSettled(this.#pool.endpoints.map(ask))).flatMap((answer) => (answer.status === 'fulfilled' && !answer.value.syncing ? answer.value : []));
+    const heights = answers.map(({ height }) => height);
     if (heights.length === 0) throw new TransportError('Unreachable', 'none of the validators is in sync and says how high it is');
     // Then the faulty ones can neither raise nor lower what is sure.
     const areMany = heights.length >= Math.min(2 * this.#enough - 1, this.#pool.endpoints.length);
-    return { areMany, sure: heights.toSorted((a, b) => b - a)[Math.min(this.#enough, heights.length) - 1]!, highest: Math.max(...heights) };
+    const areLevel = isUpToDate(this.#chain.height, answers, this.#enough);
+    return { areMany, areLevel, sure: heights.toSorted((a, b) => b - a)[Math.min(this.#enough, heights.length) - 1]!, highest: Math.max(...heights) };
   }
 
   async #run(): Promise<void> {
@@ -279,7 +281,7 @@ export class Relay {
       const isShort = this.#chain.height < (this.#aim ?? 0);
       const asks = isShort || Math.max(Date.now() - this.#chain.header.timestamp, this.#progress.agoMs) > everyMs;
       const others = asks ? await this.#heightOfOthers().catch(() => undefined) : undefined;
-      this.#isUpToDate = !asks || this.#chain.height >= (others?.sure ?? Infinity);
+      this.#isUpToDate = !asks || others?.areLevel === true;
       // At the start, one that lies may have been the only one to answer.
       if (isShort && others?.areMany) this.#aim = Math.min(this.#aim!, others.sure);
       const now = others && { own: this.#chain.height, ...others };
