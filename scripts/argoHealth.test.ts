@@ -4,6 +4,7 @@ import path from 'node:path';
 import { expect, it } from 'vitest';
 import { LuaFactory } from 'wasmoon';
 import { parse } from 'yaml';
+import { setConditions, stalled } from '../api/conditions.js';
 import { GROUP, KINDS, type Kind } from '../api/labels.js';
 import { checkout } from '../e2e/stack/layout.js';
 
@@ -35,6 +36,14 @@ it.each(KINDS)('a wave waits for a %s until the validators have taken its presen
 
 it.each(KINDS)('a %s that they do not take ends the sync, and says why', async (kind) => {
   expect(await healthOf(kind, told('False', 'True', 'Running'))).toEqual({ status: 'Degraded', message: 'of Accepted' });
+});
+
+it.each([
+  ['that no try will mend, as for a typo in the template', stalled({ reason: 'UnknownField', message: 'why' }), 'Degraded'],
+  ['that is tried again', [], 'Progressing'],
+])('a pass that fails before anything is Accepted, and %s, says why', async (_, more, status) => {
+  const conditions = setConditions([], [{ type: 'Synced', status: 'False', reason: 'Any', message: 'why' }, ...more], 2, '');
+  expect(await healthOf('Workload', { conditions })).toEqual({ status, message: 'why' });
 });
 
 it.each<[Kind, string, string]>([

@@ -6,12 +6,13 @@ data:
     for _, condition in ipairs(obj.status and obj.status.conditions or {}) do
       if condition.observedGeneration == obj.metadata.generation then conditions[condition.type] = condition end
     end
-    local accepted, ready = conditions.Accepted, conditions.Ready
+    local accepted, ready, stalled, synced = conditions.Accepted, conditions.Ready, conditions.Stalled, conditions.Synced
     local function health(status, condition) return { status = status, message = condition.message } end
 
     -- Also a draft: a sync that waited for its signatures would hold up the commit that brings them.
     if accepted and accepted.status == 'False' then return health('Degraded', accepted) end
-    if not accepted or not ready then return { status = 'Progressing', message = 'waiting for the operator' } end
+    if stalled and stalled.status == 'True' then return health('Degraded', stalled) end
+    if not accepted or not ready then return health('Progressing', synced or { message = 'waiting for the operator' }) end
     if accepted.status ~= 'True' then return health('Progressing', accepted) end
     -- No wave waits for a date, a vote or a court.
     if ready.status == 'True' or obj.kind ~= 'Workload' then return health('Healthy', ready) end
