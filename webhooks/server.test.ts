@@ -13,7 +13,7 @@ import { issueCertificate, makeAuthority, type PemPair } from '../e2e/cluster/pk
 import { allowQuietly } from './admission/review.js';
 import { createLogger } from './logger.js';
 import { createMetrics } from './metrics.js';
-import { createApp, createHttpsServer, MAX_BODY_BYTES } from './server.js';
+import { createApp, createHttpsServer, MAX_BODY_BYTES, REQUESTS_A_CONNECTION } from './server.js';
 import { selfMade, type ServingCertificate } from './tls/certificates.js';
 
 const folder = mkdtempSync(path.join(os.tmpdir(), 'enc-webhooks-'));
@@ -104,6 +104,16 @@ describe('the HTTPS port', () => {
     await once(plain, 'listening');
     const { headers } = await fetch(`http://127.0.0.1:${(plain.address() as AddressInfo).port}/validate`, { method: 'POST', body: review });
     expect(headers.get('connection')).toBe(connection);
+  });
+
+  it('has a caller that keeps asking connect anew, and loses no request by it', async () => {
+    const agent = new https.Agent({ keepAlive: true, maxSockets: 1 });
+    const connected = vi.fn();
+    server.on('secureConnection', connected);
+    onTestFinished(() => (server.off('secureConnection', connected), agent.destroy()));
+    const answered = await Promise.all(Array.from({ length: 2 * REQUESTS_A_CONNECTION + 1 }, () => send(review, { agent })));
+    expect(new Set(answered.map(({ status }) => status))).toEqual(new Set([200]));
+    expect(connected).toHaveBeenCalledTimes(3);
   });
 
   it('holds only so much of answers that are not read, and nothing of their requests', async () => {

@@ -26,6 +26,8 @@ const REQUEST_TIMEOUT_MS = 10_000;
 /** Node looks for requests that take too long only so often. */
 const CHECK_CONNECTIONS_MS = 5_000;
 const MAX_CONNECTIONS = 1_024;
+/** A Service spreads connections, and the API server keeps its own: a new replica would get none. Not by age, for without load there is nothing to spread, and a new connection may lead to a node that has just died. */
+export const REQUESTS_A_CONNECTION = 250;
 const MAX_HEADER_BYTES = 16 * 1024;
 /** Of each text in a line of the log; a stack fits. */
 const MAX_LOGGED_BYTES = 4 * 1024;
@@ -146,6 +148,7 @@ export function createHttpsServer(app: Express, pair: { certificate: string; key
     { ...limits, ...clients, cert: pair.certificate, key: pair.key, minVersion: 'TLSv1.2', handshakeTimeout: HEADERS_TIMEOUT_MS },
     oneAtATime(app),
   );
+  server.maxRequestsPerSocket = REQUESTS_A_CONNECTION;
   limitServer(server, MAX_CONNECTIONS);
   server.on('tlsClientError', (_error, socket) => socket.destroy());
   return server;
