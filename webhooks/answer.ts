@@ -1,6 +1,7 @@
 // Answers one review: parse → gather facts → decide → record with f+1 validators → answer. Whatever goes wrong on the way refuses.
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { stackOf } from '../api/reasonOf.js';
 import { ChainError, reasonCodeOf } from '../chain/client/chainError.js';
 import { cureForAccount, isPolicyRace, OF_ITS_FORM } from '../chain/client/refusals.js';
 import type { ChainClient } from '../chain/client/types.js';
@@ -141,7 +142,7 @@ function failure(error: unknown): Answered {
     return { answer: refusing(503, `refused, because this webhook could not ask the API server; try again in a moment${rights}`), decision: 'failed', code: 'ApiServerUnavailable', detail: error.message };
   }
   const errorId = randomUUID();
-  const detail = error instanceof Error ? (error.stack ?? error.message) : String(error);
+  const detail = stackOf(error);
   return {
     answer: refusing(500, `refused, because the check failed; the webhook server's log says why (error ${errorId})`),
     decision: 'failed',

@@ -1,7 +1,9 @@
 // The validator's log: JSON lines to a file that rotates, people's lines to the console.
 import winston from 'winston';
 import { oneLine } from '../../api/oneLine.js';
+import { stackOf } from '../../api/reasonOf.js';
 import type { LogLevel } from './config.js';
+import type { Waiting } from './mempool.js';
 
 export type Logger = winston.Logger;
 
@@ -55,6 +57,12 @@ export function createLogger({ level, validator, file, console }: { level: LogLe
 
 export function logOperationFaults(logger: Logger, faults: readonly { transactionId: string; error: unknown }[]): void {
   for (const { transactionId, error } of faults) {
-    logger.error('an operation failed in a way no rule foresees', { code: 'OperationFault', transactionId, error: error instanceof Error ? error.stack : String(error) });
+    logger.error('an operation failed in a way no rule foresees', { code: 'OperationFault', transactionId, error: stackOf(error) });
   }
+}
+
+/** Of those that were dropped after the block of `height`, the ones that a client was promised here. */
+export function logExpired(logger: Logger, height: number, dropped: readonly Pick<Waiting, 'id' | 'own'>[]): void {
+  const own = dropped.filter((one) => one.own);
+  if (own.length > 0) logger.warn('acknowledged transactions expired before this validator saw them in a block', { code: 'Expired', height, count: own.length, first: own[0]!.id });
 }

@@ -149,9 +149,9 @@ export class Mempool {
   }
 
   /** Drops those that can no longer be executed at `height`. */
-  expire(height: number): string[] {
-    const expired = [...this.#waiting.values()].filter(({ validUntil }) => validUntil < height).map(({ id }) => id);
-    for (const id of expired) this.remove(id);
+  expire(height: number): Waiting[] {
+    const expired = [...this.#waiting.values()].filter(({ validUntil }) => validUntil < height);
+    for (const { id } of expired) this.remove(id);
     return expired;
   }
 

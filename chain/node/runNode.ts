@@ -1,5 +1,5 @@
 // The process of one validator or relay: starts it, stops it on signals or when its parent is gone, and turns every end into an exit code.
-import { reasonOf } from '../../api/reasonOf.js';
+import { reasonOf, stackOf } from '../../api/reasonOf.js';
 import { safeExit } from '../../api/safeExit.js';
 import type { NodeConfig } from './config.js';
 import { homeFiles } from './config.js';
@@ -66,6 +66,6 @@ async function run(logger: Logger, make: (fatal: (error: NodeError) => void, res
 }
 
 function unexpected(error: unknown): NodeError {
-  const where = error instanceof Error ? (error.stack ?? error.message).split('\n').slice(0, 3).join(' ') : String(error);
+  const where = stackOf(error).split('\n').slice(0, 3).join(' ');
   return new NodeError('Unexpected', `unexpected: ${where}`, { cause: error });
 }

@@ -1,7 +1,7 @@
 // One validator, put together: storage, links, consensus, mempool, sync and the HTTP API; started and stopped as a whole.
 import type { Server } from 'node:http';
 import { hostAndPort } from '../../api/listen.js';
-import { reasonOf } from '../../api/reasonOf.js';
+import { reasonOf, stackOf } from '../../api/reasonOf.js';
 import { VERSION } from '../../api/version.js';
 import { bls, blsFallbackReason } from '../../crypto/bls.js';
 import { sodium } from '../../crypto/sodium.js';
@@ -29,7 +29,7 @@ import { Intake } from './intake.js';
 import { PeerMesh } from './links/peerMesh.js';
 import { startOfRun } from './links/startOfRun.js';
 import { levelAnswers, levelQuestions } from './levels/levelLinks.js';
-import { logOperationFaults, type Logger } from './logger.js';
+import { logExpired, logOperationFaults, type Logger } from './logger.js';
 import { Mempool } from './mempool.js';
 import { listenForMetrics, NodeMetrics } from './metrics.js';
 import { Moment } from './moment.js';
@@ -363,7 +363,7 @@ export class Validator {
         this.#listeners.add(listener);
         return () => this.#listeners.delete(listener);
       },
-      report: (error, request) => this.hooks.logger.error('a request failed', { code: 'Internal', request, error: error instanceof Error ? error.stack : String(error) }),
+      report: (error, request) => this.hooks.logger.error('a request failed', { code: 'Internal', request, error: stackOf(error) }),
     };
   }
 
@@ -371,7 +371,7 @@ export class Validator {
     const { block, execution } = executed;
     const { height } = block.header;
     for (const { transactionId } of execution.results) this.#pool.remove(transactionId);
-    this.#pool.expire(height + 1);
+    logExpired(this.hooks.logger, height, this.#pool.expire(height + 1));
     if (block.transactions.length > 0) this.#pace.blockFinal();
     watchWithholding(this.#withholding, this.#chain, executed, { logger: this.hooks.logger, metrics: this.metrics, syncing: this.#sync.syncing });
     logOperationFaults(this.hooks.logger, execution.faults);
@@ -437,7 +437,7 @@ export class Validator {
   /** What somebody sent is no reason to stop, whatever it does here; a log that cannot be written is. */
   #intakeFailed(error: unknown): void {
     if (error instanceof NodeError) this.#fatal(error);
-    else if (!(error instanceof ApiError)) this.hooks.logger.error('transactions could not be looked at', { code: 'IntakeFault', error: error instanceof Error ? error.stack : String(error) });
+    else if (!(error instanceof ApiError)) this.hooks.logger.error('transactions could not be looked at', { code: 'IntakeFault', error: stackOf(error) });
   }
 
   #fatal(error: unknown): void {

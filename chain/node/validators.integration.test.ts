@@ -1,4 +1,5 @@
 // Four real validators over the loopback: they decide, go on with one killed, halt with two and say who, resume, and agree on everything at the end.
+import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { verifyEd25519 } from '../../crypto/ed25519.js';
 import { fromHex } from '../../crypto/encoding.js';
@@ -86,6 +87,18 @@ describe('four validators', () => {
     set.start(0, 1, 2);
     for (const transaction of pending) for (const index of set.all) await receipt(index, transaction);
     expect((await set.status(0)).halted).toBeNull();
+  });
+
+  it('say in the log that what one alone had acknowledged has expired while it was away', async () => {
+    await set.kill('SIGKILL', 1, 2, 3);
+    const validUntil = (await set.status(0)).height + 3;
+    const lost = report(set, validUntil);
+    expect((await submit(set, 0, [lost])).acknowledgements).toHaveLength(1);
+    await set.kill('SIGKILL', 0);
+    set.start(1, 2, 3);
+    await until('its last block', async () => (await set.status(1)).height > validUntil);
+    set.start(0);
+    await until('the warning', async () => readFileSync(set.logFile(0), 'utf8').includes(`code=Expired height=${validUntil} count=1 first=${lost.id}`));
   });
 
   it('have the same headers and state roots at every height, and a replay from genesis gives them again', async () => {

@@ -37,15 +37,17 @@ describe('why-halted', () => {
 });
 
 describe('status', () => {
-  const of = (missing: number[], lastHeight = 7) => {
+  const of = (missing: number[], lastHeight = 7, more: Partial<NodeStatus> = {}) => {
     const validators = [0, 1, 2, 3].map((index) => ({ index, address: `validator-${index}`, connected: !missing.includes(index), lastHeight }));
     const halted = { since: 1_000, missing: missing.map((index) => ({ index, address: `validator-${index}`, since: 1_000 })) };
-    return statusText({ height: 7, index: 0, quorum: 3, validators, halted, mempool: { size: 0, bytes: 0 } } as unknown as NodeStatus);
+    return statusText({ height: 7, index: 0, quorum: 3, validators, halted, mempool: { size: 0, bytes: 0 }, ...more } as unknown as NodeStatus);
   };
   it.each<[string, string, RegExp]>([
     ['halted where those that are missing are no quorum', of([1, 2]), /state +halted since .*missing validator-1 .*, validator-2 /],
     ['cut off where they are one', of([1, 2, 3]), /state +cut off: .* ask one of them/],
     ['cut off where another has a later block', of([1, 2], 8), /state +cut off: /],
+    ['halted of a relay that is up to date', of([], 7, { index: null, upToDate: true }), /state +halted since .* ask a validator/],
+    ['cut off of one that is not', of([], 7, { index: null, upToDate: false }), /state +cut off: /],
   ])('says %s', (_what, text, expected) => expect(text).toMatch(expected));
 });
 

@@ -81,6 +81,7 @@ export function statusText(status: NodeStatus): string {
 function stateText(status: NodeStatus): string {
   const { halted, syncing } = status;
   if (!halted) return syncing ? 'catching up' : 'running';
+  if (status.upToDate) return `halted since ${timeOf(halted.since)}: those that it follows have no later block either; ask a validator who is missing`;
   const missing = halted.missing.map(({ address, since }) => `${address} (not heard since ${timeOf(since)})`).join(', ') || 'nobody';
   if (isCutOff(status)) return `cut off: no block came here since ${timeOf(halted.since)}, but the others may go on; ask one of them. Missing here: ${missing}`;
   return `halted since ${timeOf(halted.since)}: missing ${missing}`;

@@ -2,6 +2,7 @@
 import { MICRO_PER_BPI as BPI } from '../../api/amounts.js';
 import { hostAndPort } from '../../api/listen.js';
 import { drain } from '../../api/drain.js';
+import { stackOf } from '../../api/reasonOf.js';
 import { settlesWithin } from '../../api/settlesWithin.js';
 import { ChainError } from '../../chain/client/chainError.js';
 import { createChainClient } from '../../chain/client/chainClient.js';
@@ -50,7 +51,7 @@ export async function startCourt(config: CourtConfig, print: (line: string) => v
   const client = createChainClient({ endpoints, genesis, timing: { startMs: TRY_MS } });
   let ready = false;
   const context = { client, jurisdiction, arbitrationThreshold: latestThreshold(client, genesis, arbitrationThreshold), legalFrameworkVersion, ready: () => ready };
-  const app = courtApplication(context, (error) => print(`error: ${(error as Error).stack ?? String(error)}`));
+  const app = courtApplication(context, (error) => print(`error: ${stackOf(error)}`));
   const server = await serve(app, host, courtApiPort);
   const stop = async () => {
     await drain(server);

@@ -5,6 +5,7 @@ import type { Server } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { settlesWithin } from '../../../api/settlesWithin.js';
 import { hostAndPort } from '../../../api/listen.js';
+import { stackOf } from '../../../api/reasonOf.js';
 import { VERSION } from '../../../api/version.js';
 import { generateEd25519 } from '../../../crypto/ed25519.js';
 import { utf8 } from '../../../crypto/encoding.js';
@@ -398,7 +399,7 @@ export class Relay {
       submit: (transactions) => Promise.resolve({ acknowledgements: [], refusals: transactions.map(notHere) }),
       catchUp: (height) => this.#catchUp(height),
       onCommit: (listener) => this.#onCommit(listener),
-      report: (error, request) => this.hooks.logger.error('a request failed', { code: 'Internal', request, error: error instanceof Error ? error.stack : String(error) }),
+      report: (error, request) => this.hooks.logger.error('a request failed', { code: 'Internal', request, error: stackOf(error) }),
     };
   }
 }
