@@ -15,6 +15,9 @@ export const isUnhurried = (type: TransactionType): boolean => UNHURRIED.include
 /** All that a cluster at rest sends. A beat of nodes makes a block, for its agent looks at the result. */
 export const ROUTINE: readonly TransactionType[] = [...UNHURRIED, 'node.beat'];
 
+/** Verdicts, which are refused when they have waited for a minute of blocks, and which nobody sends anew then. */
+export const isPerishable = (type: TransactionType): boolean => PATIENT.has(type);
+
 /** That a pod runs is told after the fact; that it has ended frees what others wait for. */
 export function isPatient(type: TransactionType, payload: Payloads[TransactionType]): boolean {
   return PATIENT.has(type) || (type === 'placement.transition' && (payload as Partial<Payloads['placement.transition']>).to === 'Running');

@@ -9,10 +9,14 @@ import { sha256Hex } from '../../crypto/hash.js';
 import { ChainState } from './chainState.js';
 import { testValidators } from '../../receipts/testing/testValidators.js';
 import { verifyAcknowledgement } from '../client/acknowledgement.js';
+import { evaluateFlow } from '../../policy/trafficLight/evaluateFlow.js';
+import { policyPointer, policySetAt } from '../ledger/policySet/policySet.js';
+import { flowRequest } from '../ledger/testing/samplePayloads.js';
 import { acknowledgementMessage } from '../signedMessages.js';
 import type { Genesis } from '../types.js';
 import { Intake } from './intake.js';
-import { Mempool, MEMPOOL_LIMITS, type MempoolLimits } from './mempool.js';
+import { Mempool } from './mempool.js';
+import { MEMPOOL_LIMITS, PERISHABLE_LIMITS, type MempoolLimits } from './mempoolRoom.js';
 import { MempoolLog } from './storage/mempoolLog.js';
 import { faultyDisk } from './testing/faultyDisk.js';
 import { temporaryDirectory } from './testing/temporaryDirectory.js';
@@ -21,11 +25,11 @@ import { TURN_MS } from './turnMs.js';
 
 const network = testChain(1);
 
-async function start({ limits = MEMPOOL_LIMITS, failAt = Infinity, directory = temporaryDirectory(), genesis = network.genesis }: { limits?: MempoolLimits; failAt?: number; directory?: string; genesis?: Genesis } = {}) {
+async function start({ limits = MEMPOOL_LIMITS, ofPerishables = PERISHABLE_LIMITS, failAt = Infinity, directory = temporaryDirectory(), genesis = network.genesis }: { limits?: MempoolLimits; ofPerishables?: MempoolLimits; failAt?: number; directory?: string; genesis?: Genesis } = {}) {
   mkdirSync(path.join(directory, 'blocks'), { recursive: true });
   const chain = await ChainState.open(path.join(directory, 'blocks'), genesis);
   const { log, found } = await MempoolLog.open(path.join(directory, 'mempool.log'), { disk: faultyDisk(failAt) });
-  const pool = new Mempool(limits);
+  const pool = new Mempool(limits, ofPerishables);
   const accepted: string[] = [];
   const intake = new Intake(chain, pool, log, { index: () => 0, privateKey: network.keys[0]!.ed25519.privateKey }, { added: () => undefined, accepted: ({ id }) => accepted.push(id) });
   const stop = async () => {
@@ -186,6 +190,17 @@ describe('Intake', () => {
     const { intake, stop } = await start({ limits: { transactions: 2, bytes: 1e6, perSender: 1 } });
     const { refusals } = await intake.submit([testReport(network, 'a'), testReport(network, 'b')]);
     expect(refusals).toMatchObject([{ code: 'MempoolSenderFull', message: expect.stringContaining(network.operator.publicKey) }]);
+    await stop();
+  });
+
+  it('promises no more verdicts than it has room for before they are stale, and takes others beside them', async () => {
+    const genesis = genesisWith(network, { accounts: [{ ...network.genesis.accounts[0]!, roles: ['operator', 'webhook'] }] });
+    const { intake, chain, stop } = await start({ genesis, ofPerishables: { transactions: 4, bytes: 1e6, perSender: 2 } });
+    const request = flowRequest({ time: Date.now() });
+    const verdict = evaluateFlow(policySetAt(chain.state, policyPointer(chain.state).policyHeight)!, request);
+    const decisions = Array.from({ length: 3 }, () => testTransaction(network, 'flow.decision', { request, verdict }));
+    const { acknowledgements, refusals } = await intake.submit([...decisions, testReport(network, 'a')]);
+    expect([acknowledgements.length, refusals.map(({ code }) => code)]).toEqual([3, ['MempoolSenderFull']]);
     await stop();
   });
 

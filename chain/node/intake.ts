@@ -9,7 +9,7 @@ import { cutText } from '../../receipts/write/buildStatement.js';
 import { makeBatch } from '../batchSignature.js';
 import { REFUSAL_BYTES } from '../client/answers.js';
 import { acknowledgementMessage, acknowledgementsMessage } from '../signedMessages.js';
-import { isPatient, isUnhurried, podLetIn, podPlaced } from '../patience.js';
+import { isPatient, isPerishable, isUnhurried, podLetIn, podPlaced } from '../patience.js';
 import { checkTransaction } from '../ledger/checkTransaction.js';
 import { LedgerError } from '../ledger/ledgerError.js';
 import { protocolAt } from '../ledger/protocol/protocol.js';
@@ -164,13 +164,13 @@ export class Intake {
   }
 
   #take(read: ReadTransaction): Waiting | Refusal {
-    const { sender } = read.transaction.body;
+    const { sender, type } = read.transaction.body;
     const fault = this.#check(read, this.pool.countOf(sender));
     if (fault) {
       this.pace.refused?.(read.raw, fault.code);
       return refusal(read.id, fault);
     }
-    const full = this.pool.room({ id: read.id, sender, bytes: Buffer.byteLength(read.raw), isStranger: this.#isStranger(sender) });
+    const full = this.pool.room({ id: read.id, sender, bytes: Buffer.byteLength(read.raw), isStranger: this.#isStranger(sender), isPerishable: isPerishable(type) });
     if (full) {
       const message = full === 'Full' ? 'the mempool is full; try again when blocks have made room' : `account ${sender} has too many transactions waiting; try again in a moment`;
       return { transactionId: read.id, code: `Mempool${full}`, message };
@@ -196,7 +196,7 @@ export class Intake {
     // A validator of 0.1.0 expects a block for everything, and would have left the round when that comes: it would lose its share of the seals.
     const unhurried = isUnhurried(type) && protocolAt(this.chain.state, this.chain.height + 1) >= 2;
     const [letsIn, places] = [podLetIn(type, payload), podPlaced(type, payload)];
-    return { id, raw, leaf: toHex(leaf), sender, isStranger: this.#isStranger(sender), validUntil, patient: unhurried || isPatient(type, payload), unhurried, letsIn, places, since: performance.now(), bytes: Buffer.byteLength(raw), own, durable };
+    return { id, raw, leaf: toHex(leaf), sender, isStranger: this.#isStranger(sender), isPerishable: isPerishable(type), validUntil, patient: unhurried || isPatient(type, payload), unhurried, letsIn, places, since: performance.now(), bytes: Buffer.byteLength(raw), own, durable };
   }
 
   /** Whoever bonds for a key opens an account for it, with the role `validator` alone. */

@@ -70,6 +70,15 @@ describe('Mempool', () => {
     expect([add('a', 500), add('b', 500), add('c', 500), add('d', 1)]).toEqual([400, 400, 11, 1]);
   });
 
+  it('has a smaller room for what grows stale, which is shared likewise and which nothing else takes', () => {
+    const pool = new Mempool({ transactions: 9_000, bytes: 1e6, perSender: 2_000 }, { transactions: 1_000, bytes: 1e6, perSender: 400 });
+    let made = 0;
+    const add = (sender: string, count: number, isPerishable = true) => Array.from({ length: count }, () => pool.add({ ...entry(`${made++}`, sender), isPerishable })).filter((outcome) => outcome === 'added').length;
+    expect([add('party', 1_500, false), add('a', 500), add('b', 500), add('c', 500), add('a', 50, false)]).toEqual([1_500, 400, 400, 11, 50]);
+    for (const { id, sender } of [...pool.all()]) if (sender === 'b') pool.remove(id);
+    expect([add('a', 1), add('c', 500)]).toEqual([0, 389]);
+  });
+
   it('gives accounts that anybody can open one turn between them, and keeps room free of them', () => {
     const pool = new Mempool({ transactions: 1_000, bytes: 1e6, perSender: 400 });
     const outcomes = Array.from({ length: 300 }, (_, i) => pool.add({ ...entry(`stranger ${i}`, `${i % 150}`, 4_096), isStranger: true }));

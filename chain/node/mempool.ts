@@ -1,4 +1,5 @@
 // Transactions that wait for a block: deduplicated by id, limited in all and per sender, given out in turns, so that nobody's many keep others' few waiting.
+import { MEMPOOL_LIMITS, PERISHABLE_LIMITS, Room, type NoRoom } from './mempoolRoom.js';
 
 export interface Waiting {
   id: string;
@@ -8,6 +9,8 @@ export interface Waiting {
   sender: string;
   /** Its sender is an account such as anybody can open, any number of them: all these have one turn between them, and none of the room that is kept free. */
   isStranger?: boolean;
+  /** It grows stale by waiting (chain/patience.ts). */
+  isPerishable?: boolean;
   validUntil: number;
   /** Nobody waits for it to be in a block (chain/patience.ts). */
   patient: boolean;
@@ -24,26 +27,14 @@ export interface Waiting {
   /** Resolves when it is in the log, if it is own. */
   durable: Promise<void>;
 }
-export interface MempoolLimits {
-  transactions: number;
-  bytes: number;
-  /** Transactions; of the bytes each sender has the same part. */
-  perSender: number;
-}
-export type AddOutcome = 'added' | 'known' | 'Full' | 'SenderFull';
+export type AddOutcome = 'added' | 'known' | NoRoom;
 
-export const MEMPOOL_LIMITS: MempoolLimits = { transactions: 50_000, bytes: 64 * 1024 * 1024, perSender: 20_000 };
-/** Of the room, for senders of whom little waits: three that have all they may have would leave none. */
-const KEPT_FREE = 0.2;
-/** Of the room: what is little. */
-const FEW = 0.01;
 /** What each sender may add to a block before it is the next one's turn. */
 const TURN_BYTES = 4_096;
 
 /** What waits of one sender, the oldest first. */
 interface Queue {
   waiting: Map<string, Waiting>;
-  bytes: number;
   isStranger: boolean;
 }
 
@@ -68,16 +59,20 @@ export class Mempool {
   readonly #queues = new Map<string, Queue>();
   readonly #letIn = new Set<string>();
   readonly #placing = new Set<Waiting>();
-  #bytes = 0;
+  readonly #room: Room;
+  readonly #perishables: Room;
   #urgent = 0;
 
-  constructor(private readonly limits: MempoolLimits = MEMPOOL_LIMITS) {}
+  constructor(limits = MEMPOOL_LIMITS, ofPerishables = PERISHABLE_LIMITS) {
+    this.#room = new Room(limits);
+    this.#perishables = new Room(ofPerishables);
+  }
 
   get size(): number {
     return this.#waiting.size;
   }
   get bytes(): number {
-    return this.#bytes;
+    return this.#room.bytes;
   }
 
   /** How many wait for a block as soon as there can be one. */
@@ -98,20 +93,15 @@ export class Mempool {
   }
 
   /** Whether one more from this sender would be taken; 'known' when it waits already. */
-  room({ id, sender, bytes, isStranger = false }: Pick<Waiting, 'id' | 'sender' | 'bytes' | 'isStranger'>): Exclude<AddOutcome, 'added'> | undefined {
-    if (this.#waiting.has(id)) return 'known';
-    const queue = this.#queues.get(sender);
-    if (this.#isBeyond(isStranger || (queue && this.#isMuch(queue)) ? 1 - KEPT_FREE : 1, bytes)) return 'Full';
-    const share = this.limits.perSender / this.limits.transactions;
-    return queue && (queue.waiting.size >= this.limits.perSender || queue.bytes + bytes > this.limits.bytes * share) ? 'SenderFull' : undefined;
+  room(entry: Pick<Waiting, 'id' | 'sender' | 'bytes' | 'isStranger' | 'isPerishable'>): Exclude<AddOutcome, 'added'> | undefined {
+    if (this.#waiting.has(entry.id)) return 'known';
+    return this.#room.obstacle(entry) ?? (entry.isPerishable ? this.#perishables.obstacle(entry) : undefined);
   }
 
-  #isBeyond(part: number, more: number): boolean {
-    return this.#waiting.size >= this.limits.transactions * part || this.#bytes + more > this.limits.bytes * part;
-  }
-
-  #isMuch({ waiting, bytes }: Queue): boolean {
-    return waiting.size > this.limits.transactions * FEW || bytes > this.limits.bytes * FEW;
+  #count(entry: Waiting, change: 1 | -1): void {
+    this.#room.count(entry, change);
+    if (entry.isPerishable) this.#perishables.count(entry, change);
+    if (!entry.patient) this.#urgent += change;
   }
 
   /** `isPromised`: it was acknowledged when there was room for it, which others may have taken first since. */
@@ -120,12 +110,10 @@ export class Mempool {
     if (obstacle === 'known' || (obstacle && !isPromised)) return obstacle;
     this.#waiting.set(entry.id, entry);
     this.#byLeaf.set(entry.leaf, entry);
-    const queue = this.#queues.get(entry.sender) ?? { waiting: new Map<string, Waiting>(), bytes: 0, isStranger: entry.isStranger === true };
+    const queue = this.#queues.get(entry.sender) ?? { waiting: new Map<string, Waiting>(), isStranger: entry.isStranger === true };
     this.#queues.set(entry.sender, queue);
     queue.waiting.set(entry.id, entry);
-    queue.bytes += entry.bytes;
-    this.#bytes += entry.bytes;
-    if (!entry.patient) this.#urgent += 1;
+    this.#count(entry, 1);
     if (entry.letsIn !== undefined) this.#letIn.add(entry.letsIn);
     if (entry.places !== undefined) this.#placing.add(entry);
     return 'added';
@@ -136,13 +124,11 @@ export class Mempool {
     if (!entry) return;
     this.#waiting.delete(id);
     this.#byLeaf.delete(entry.leaf);
-    this.#bytes -= entry.bytes;
-    if (!entry.patient) this.#urgent -= 1;
+    this.#count(entry, -1);
     if (entry.letsIn !== undefined) this.#letIn.delete(entry.letsIn);
     this.#placing.delete(entry);
     const queue = this.#queues.get(entry.sender)!;
     queue.waiting.delete(id);
-    queue.bytes -= entry.bytes;
     this.#queues.delete(entry.sender);
     // Last in turn, who had one now: what of the others did not fit this block comes first in the next.
     if (queue.waiting.size > 0) this.#queues.set(entry.sender, queue);

@@ -9,7 +9,7 @@ import type { FinalisedBlock, UnsignedValidatorsChange } from '../types.js';
 import { setSteps } from './api/validatorRoutes.js';
 import { ChainState } from './chainState.js';
 import { Intake } from './intake.js';
-import { Mempool, MEMPOOL_LIMITS } from './mempool.js';
+import { Mempool } from './mempool.js';
 import { replayChain } from './replayChain.js';
 import { edgeOf, verifyManifest, verifyPart, type SnapshotManifest } from './snapshot/manifest.js';
 import { temporaryDirectory } from './testing/temporaryDirectory.js';
@@ -76,7 +76,7 @@ describe('a chain whose validator set changes', () => {
     onTestFinished(() => chain.store.close());
     const keys = [five.keys[1]!.ed25519, five.keys[4]!.ed25519];
     await addBlock(chain, keys.flatMap(({ publicKey: account }) => [testTransaction(network, 'stake.bond', { account, name: 'validator', amount: 1 }), testTransaction(network, 'account.transfer', { account, amount: 1_000 })]));
-    const intake = new Intake(chain, new Mempool(MEMPOOL_LIMITS), { append: () => Promise.resolve() } as never, { index: () => 0, privateKey: five.keys[0]!.ed25519.privateKey }, { added: () => undefined, accepted: () => undefined });
+    const intake = new Intake(chain, new Mempool(), { append: () => Promise.resolve() } as never, { index: () => 0, privateKey: five.keys[0]!.ed25519.privateKey }, { added: () => undefined, accepted: () => undefined });
     const opening = (operator: (typeof keys)[0]) => testTransaction({ ...network, operator }, 'stake.bond', { account: generateEd25519().publicKey, name: 'new', amount: 1 });
     const answers = await Promise.all(keys.map((key) => intake.submit(Array.from({ length: 16 }, () => opening(key)))));
     expect(answers.map(({ refusals }) => refusals.map(({ code }) => code))).toEqual([['RateLimited'], []]);

@@ -128,8 +128,8 @@ tests:
   - name: few large transactions fill the mempool
     interval: 30s
     input_series:
-      - { series: bpci_mempool_transactions, values: 260x20 }
-      - { series: bpci_mempool_bytes, values: 53000000x20 }
+      - { series: bpci_mempool_transactions, values: 60x20 }
+      - { series: bpci_mempool_bytes, values: 12000000x20 }
     promql_expr_test:
       - { expr: 'count(ALERTS{alertname="ReceiptsBehind",alertstate="firing"})', eval_time: 5m, exp_samples: [{ value: 1 }] }
 

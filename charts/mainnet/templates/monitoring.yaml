@@ -121,8 +121,8 @@ spec:
             summary: An agreement that pods run under ends within 30 days, and they name no successor.
             runbook_url: {{ $runbooks }}/agreement-expiry.md
         - alert: ReceiptsBehind
-          # A quarter of the room, which is less than one sender may have.
-          expr: max(bpci_mempool_transactions) > 1000 or max(bpci_mempool_bytes) > 16 * 2 ^ 20
+          # Less than one sender's verdicts may take.
+          expr: max(bpci_mempool_transactions) > 1000 or max(bpci_mempool_bytes) > 8 * 2 ^ 20
           for: 2m
           labels: { severity: warning, namespace: {{ $namespace }} }
           annotations:
