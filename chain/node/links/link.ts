@@ -78,7 +78,7 @@ export class Link {
   readonly #reassembler = new Reassembler();
   readonly #queue = new SendQueue();
   readonly #noise: Noise;
-  readonly #handshakeTimer: NodeJS.Timeout;
+  #handshakeTimer: NodeJS.Timeout | undefined;
   #time = new TimeShare();
   #pause: NodeJS.Timeout | undefined;
   #ciphers: { send: CipherState; receive: CipherState } | undefined;
@@ -100,7 +100,10 @@ export class Link {
   ) {
     const initiator = expected !== undefined;
     this.#noise = createNoise({ initiator, staticKey: local.staticKey, prologue: linkPrologue(local.chainId) });
-    this.#handshakeTimer = setTimeout(() => this.close(new LinkError('HandshakeTimeout', 'the handshake took too long')), local.timings.handshake);
+    const limitHandshake = () => (this.#handshakeTimer = setTimeout(() => this.close(new LinkError('HandshakeTimeout', 'the handshake took too long')), local.timings.handshake));
+    // The lookup of a name ends by itself. Where the first name server is down it takes 5 s each time (resolv.conf(5)).
+    if (socket.connecting) socket.once('connect', limitHandshake);
+    else limitHandshake();
     socket.setNoDelay(true);
     socket.on('connectionAttempt', () => socket.setTimeout(local.timings.connect));
     socket.on('connect', () => socket.setTimeout(0));

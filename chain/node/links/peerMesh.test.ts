@@ -1,4 +1,5 @@
 // The mesh over real sockets: everybody finds everybody, strangers and garbage are refused, a lost validator is found again.
+import dns from 'node:dns';
 import { connect, createServer, type Socket } from 'node:net';
 import path from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
@@ -143,6 +144,17 @@ describe('PeerMesh', () => {
     await start(optionsOf(test, 1, addresses));
     expect(node.unreached).toEqual([]);
     await vi.waitFor(() => expect(new Set(node.unreached)).toEqual(new Set(['1 ECONNREFUSED', '2 WrongPeer'])), 10_000);
+  });
+
+  it('links although names are looked up more slowly than a handshake may take, as when the first name server is down', async () => {
+    const { lookup } = dns;
+    const slow = (host: string, options: object, done: () => void) => void setTimeout(() => lookup('127.0.0.1', options, done), host === 'slow.example' ? 1_200 : 0);
+    const spy = vi.spyOn(dns, 'lookup').mockImplementation(slow as typeof lookup);
+    onTestFinished(() => spy.mockRestore());
+    const test = testSet(2);
+    const addresses = (await freePorts(2)).map((port) => ({ host: 'slow.example', port }));
+    const nodes = await Promise.all(addresses.map(({ port }, index) => start({ ...optionsOf(test, index, addresses, { handshake: 1_000 }), listen: { host: '127.0.0.1', port } })));
+    await vi.waitFor(() => expect(nodes.map(({ linked }) => linked[0])).toEqual([1, 0]), 10_000);
   });
 
   it('takes in who joins the set, at the address that the change names, and parts from who has long left', async () => {
