@@ -116,6 +116,17 @@ describe('the HTTPS port', () => {
     expect(connected).toHaveBeenCalledTimes(3);
   });
 
+  it('closes the connection of one that asks on', async () => {
+    const socket = tls.connect({ host: '127.0.0.1', port: portOf(server), ca: serving.authority }).on('error', () => undefined);
+    onTestFinished(() => void socket.destroy());
+    const ask = () => socket.write('GET /nothing HTTP/1.1\r\nhost: a\r\n\r\n');
+    let answers = 0;
+    socket.on('data', (chunk: Buffer) => chunk.includes('HTTP/1.1') && (answers += 1) <= REQUESTS_A_CONNECTION && ask());
+    ask();
+    await vi.waitFor(() => expect(socket.destroyed).toBe(true), 10_000);
+    expect(answers).toBe(REQUESTS_A_CONNECTION);
+  });
+
   it('holds only so much of answers that are not read, and nothing of their requests', async () => {
     const plain = createApp(answers, createMetrics(), logger).listen(0, '127.0.0.1');
     onTestFinished(() => plain.close().closeAllConnections());

@@ -149,6 +149,8 @@ export function createHttpsServer(app: Express, pair: { certificate: string; key
     oneAtATime(app),
   );
   server.maxRequestsPerSocket = REQUESTS_A_CONNECTION;
+  // Node only says that it closes, and would answer whatever is asked ahead past `oneAtATime`.
+  server.on('dropRequest', (_request, socket) => socket.destroy());
   limitServer(server, MAX_CONNECTIONS);
   server.on('tlsClientError', (_error, socket) => socket.destroy());
   return server;
