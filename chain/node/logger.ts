@@ -61,8 +61,8 @@ export function logOperationFaults(logger: Logger, faults: readonly { transactio
   }
 }
 
-/** Of those that were dropped after the block of `height`, the ones that a client was promised here. */
-export function logExpired(logger: Logger, height: number, dropped: readonly Pick<Waiting, 'id' | 'own'>[]): void {
-  const own = dropped.filter((one) => one.own);
+/** Of those that were dropped after the block of `height`, the ones that a client was promised here. What `self`, this validator's key, reports is short-lived. */
+export function logExpired(logger: Logger, self: string, height: number, dropped: readonly Waiting[]): void {
+  const own = dropped.filter((one) => one.own && one.sender !== self);
   if (own.length > 0) logger.warn('acknowledged transactions expired before this validator saw them in a block', { code: 'Expired', height, count: own.length, first: own[0]!.id });
 }

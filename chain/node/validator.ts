@@ -371,7 +371,7 @@ export class Validator {
     const { block, execution } = executed;
     const { height } = block.header;
     for (const { transactionId } of execution.results) this.#pool.remove(transactionId);
-    logExpired(this.hooks.logger, height, this.#pool.expire(height + 1));
+    logExpired(this.hooks.logger, this.config.keys.ed25519.publicKey, height, this.#pool.expire(height + 1));
     if (block.transactions.length > 0) this.#pace.blockFinal();
     watchWithholding(this.#withholding, this.#chain, executed, { logger: this.hooks.logger, metrics: this.metrics, syncing: this.#sync.syncing });
     logOperationFaults(this.hooks.logger, execution.faults);
