@@ -1,5 +1,5 @@
 // What a validator checks before it promises, durably and signed, that a transaction will be executed.
-import { stateKeys, type AccountRecord, type Genesis } from '../types.js';
+import { stateKeys, type AccountRecord, type Genesis, type Payloads } from '../types.js';
 import { heirOf, isReplaced } from './accounts/heirOf.js';
 import { mustHaveRole } from './accounts/mustHaveRole.js';
 import { mustBeReproducible } from './admission/verdictRules.js';
@@ -8,6 +8,7 @@ import { mustAfford } from './fees/fees.js';
 import { LedgerError, Refusal } from './ledgerError.js';
 import { operationKind } from './operations.js';
 import { parametersIn } from './parameters/parameters.js';
+import { judgedAt } from './policySet/judgedAt.js';
 import { policyPointer, policySetAt } from './policySet/policySet.js';
 import type { IsKnown } from './seen/seenTransactions.js';
 import { Overlay, recordAt, type StateReader } from './state.js';
@@ -20,6 +21,8 @@ export interface CheckContext {
   height: number;
   /** The validator's clock, ms since the epoch: what a verdict's time is compared with. */
   time: number;
+  /** Of the last block, for what another validator has promised: it is as old as the next block finds it, which is without a halt. */
+  previousTimestamp?: number;
   isKnown: IsKnown;
   /** Transactions of its sender that wait for a block already: their receipts are paid first. */
   waiting?: number;
@@ -42,7 +45,7 @@ export function checkTransaction(reader: StateReader, read: ReadTransaction, con
   }
 }
 
-function mustBeTaken(reader: StateReader, { transaction: { body } }: ReadTransaction, { genesis, time, waiting = 0 }: CheckContext): void {
+function mustBeTaken(reader: StateReader, { transaction: { body } }: ReadTransaction, { genesis, time, previousTimestamp, waiting = 0 }: CheckContext): void {
   const account = recordAt<AccountRecord>(reader, stateKeys.account(body.sender))!;
   const { roles, fee } = operationKind(body.type);
   const state = new Overlay(reader);
@@ -54,7 +57,9 @@ function mustBeTaken(reader: StateReader, { transaction: { body } }: ReadTransac
   if (body.type !== 'admission.verdict' && body.type !== 'flow.decision') return;
   const pointer = policyPointer(reader);
   const policy = { pointer, set: policySetAt(reader, pointer.policyHeight)! };
-  const context = { reader, policy, span: { from: time, to: time } };
+  const given = (body.type === 'flow.decision' ? (body.payload as Payloads['flow.decision']).request : (body.payload as Payloads['admission.verdict']).facts).time;
+  const from = previousTimestamp === undefined ? time : Math.min(time, judgedAt(state, { genesis, previousTimestamp }, given));
+  const context = { reader, policy, span: { from, to: time } };
   if (body.type === 'flow.decision') mustBeReproducibleFlow(context, body.payload as never);
   else mustBeReproducible(context, body.payload as never);
 }

@@ -2,7 +2,7 @@
 import { mkdirSync } from 'node:fs';
 import path from 'node:path';
 import { setImmediate as othersDone } from 'node:timers/promises';
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { generateEd25519, verifyEd25519 } from '../../crypto/ed25519.js';
 import { fromHex } from '../../crypto/encoding.js';
 import { sha256Hex } from '../../crypto/hash.js';
@@ -193,15 +193,31 @@ describe('Intake', () => {
     await stop();
   });
 
-  it('promises no more verdicts than it has room for before they are stale, and takes others beside them', async () => {
+  describe('of verdicts', () => {
     const genesis = genesisWith(network, { accounts: [{ ...network.genesis.accounts[0]!, roles: ['operator', 'webhook'] }] });
-    const { intake, chain, stop } = await start({ genesis, ofPerishables: { transactions: 4, bytes: 1e6, perSender: 2 } });
-    const request = flowRequest({ time: Date.now() });
-    const verdict = evaluateFlow(policySetAt(chain.state, policyPointer(chain.state).policyHeight)!, request);
-    const decisions = Array.from({ length: 3 }, () => testTransaction(network, 'flow.decision', { request, verdict }));
-    const { acknowledgements, refusals } = await intake.submit([...decisions, testReport(network, 'a')]);
-    expect([acknowledgements.length, refusals.map(({ code }) => code)]).toEqual([3, ['MempoolSenderFull']]);
-    await stop();
+    function decision({ state }: ChainState, time: number): string {
+      const request = flowRequest({ time });
+      return testTransaction(network, 'flow.decision', { request, verdict: evaluateFlow(policySetAt(state, policyPointer(state).policyHeight)!, request) });
+    }
+
+    it('promises no more than it has room for before they are stale, and takes others beside them', async () => {
+      const { intake, chain, stop } = await start({ genesis, ofPerishables: { transactions: 4, bytes: 1e6, perSender: 2 } });
+      const { acknowledgements, refusals } = await intake.submit([...Array.from({ length: 3 }, () => decision(chain, Date.now())), testReport(network, 'a')]);
+      expect([acknowledgements.length, refusals.map(({ code }) => code)]).toEqual([3, ['MempoolSenderFull']]);
+      await stop();
+    });
+
+    it('takes from a validator, and from no client, those that were given while the chain stood still', async () => {
+      const { intake, chain, pool, stop } = await start({ genesis });
+      const { timestamp } = chain.header;
+      const clock = vi.spyOn(Date, 'now').mockReturnValue(timestamp + 600_000);
+      onTestFinished(() => clock.mockRestore());
+      const [before, during, ahead] = [-61_000, 1_000, 661_000].map((ms) => decision(chain, timestamp + ms));
+      expect((await intake.submit([during!])).refusals).toMatchObject([{ code: 'StaleVerdict' }]);
+      await intake.gossiped(1, [before!, during!, ahead!]);
+      expect([...pool.all()].map(({ raw }) => raw)).toEqual([during]);
+      await stop();
+    });
   });
 
   it('never acknowledges what its log did not take', async () => {

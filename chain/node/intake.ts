@@ -10,7 +10,7 @@ import { makeBatch } from '../batchSignature.js';
 import { REFUSAL_BYTES } from '../client/answers.js';
 import { acknowledgementMessage, acknowledgementsMessage } from '../signedMessages.js';
 import { isPatient, isPerishable, isUnhurried, podLetIn, podPlaced } from '../patience.js';
-import { checkTransaction } from '../ledger/checkTransaction.js';
+import { checkTransaction, type CheckContext } from '../ledger/checkTransaction.js';
 import { LedgerError } from '../ledger/ledgerError.js';
 import { protocolAt } from '../ledger/protocol/protocol.js';
 import { recordAt } from '../ledger/state.js';
@@ -118,7 +118,7 @@ export class Intake {
   async #hear(raw: string): Promise<void> {
     if (hasLongName(raw)) return;
     const read = await this.chain.reader.readAsync(raw);
-    if (read instanceof LedgerError || this.chain.isKnown(read.id) || this.pool.get(read.id) || this.#check(read)) return;
+    if (read instanceof LedgerError || this.chain.isKnown(read.id) || this.pool.get(read.id) || this.#checkPromised(read)) return;
     this.pool.add(this.#entry(read, false, Promise.resolve()));
   }
 
@@ -138,7 +138,7 @@ export class Intake {
   *stillTaken(dropped: (id: string, reason: string) => void): Generator<Waiting> {
     for (const waiting of this.pool.own()) {
       const read = this.chain.reader.read(waiting.raw);
-      const fault = read instanceof LedgerError ? read : this.#check(read);
+      const fault = read instanceof LedgerError ? read : this.#checkPromised(read);
       if (fault) {
         this.pool.remove(waiting.id);
         dropped(waiting.id, fault.message);
@@ -165,7 +165,7 @@ export class Intake {
 
   #take(read: ReadTransaction): Waiting | Refusal {
     const { sender, type } = read.transaction.body;
-    const fault = this.#check(read, this.pool.countOf(sender));
+    const fault = this.#check(read, { waiting: this.pool.countOf(sender) });
     if (fault) {
       this.pace.refused?.(read.raw, fault.code);
       return refusal(read.id, fault);
@@ -185,10 +185,14 @@ export class Intake {
     return entry;
   }
 
-  /** `waiting` counts for clients alone: what another validator passes on, that one has promised. */
-  #check(read: ReadTransaction, waiting = 0): LedgerError | undefined {
+  /** What a validator passes on, it has promised: neither what else waits of its sender counts against it, nor a halt. */
+  #checkPromised(read: ReadTransaction): LedgerError | undefined {
+    return this.#check(read, { previousTimestamp: this.chain.header.timestamp });
+  }
+
+  #check(read: ReadTransaction, more: Pick<CheckContext, 'waiting' | 'previousTimestamp'>): LedgerError | undefined {
     const { genesis, state, height, isKnown } = this.chain;
-    return checkTransaction(state, read, { genesis, height: height + 1, time: Date.now(), isKnown, waiting });
+    return checkTransaction(state, read, { genesis, height: height + 1, time: Date.now(), isKnown, ...more });
   }
 
   #entry({ id, raw, leaf, transaction: { body } }: ReadTransaction, own: boolean, durable: Promise<void>): Waiting {
