@@ -216,6 +216,9 @@ describe('Intake', () => {
       expect((await intake.submit([during!])).refusals).toMatchObject([{ code: 'StaleVerdict' }]);
       await intake.gossiped(1, [before!, during!, ahead!]);
       expect([...pool.all()].map(({ raw }) => raw)).toEqual([during]);
+      expect(await intake.submit([during!])).toMatchObject({ acknowledgements: [], refusals: [{ code: 'StaleVerdict' }] });
+      clock.mockReturnValue(timestamp + 2_000);
+      expect((await intake.submit([during!])).acknowledgements).toHaveLength(1);
       await stop();
     });
   });

@@ -156,6 +156,9 @@ export class Intake {
     const waiting = this.pool.get(read.id) ?? this.#take(read);
     if (!('durable' in waiting)) return waiting;
     if (!waiting.own) {
+      // It was taken by the time of the chain; a promise goes by the clock.
+      const fault = waiting.isPerishable ? this.#check(read) : undefined;
+      if (fault) return refusal(read.id, fault);
       waiting.own = true;
       waiting.durable = this.log.append(raw);
     }
@@ -185,12 +188,12 @@ export class Intake {
     return entry;
   }
 
-  /** What a validator passes on, it has promised: neither what else waits of its sender counts against it, nor a halt. */
+  /** What a validator passes on, it may have promised: neither what else waits of its sender counts against it, nor a halt. */
   #checkPromised(read: ReadTransaction): LedgerError | undefined {
     return this.#check(read, { previousTimestamp: this.chain.header.timestamp });
   }
 
-  #check(read: ReadTransaction, more: Pick<CheckContext, 'waiting' | 'previousTimestamp'>): LedgerError | undefined {
+  #check(read: ReadTransaction, more: Pick<CheckContext, 'waiting' | 'previousTimestamp'> = {}): LedgerError | undefined {
     const { genesis, state, height, isKnown } = this.chain;
     return checkTransaction(state, read, { genesis, height: height + 1, time: Date.now(), isKnown, ...more });
   }

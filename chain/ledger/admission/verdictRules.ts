@@ -22,7 +22,7 @@ export interface VerdictContext {
   reader: StateReader;
   policy: { pointer: PolicySetPointer; set: PolicySet };
   /**
-   * Times of the block before and of this one, for the verdict was given between them; before a block exists, twice the
+   * Times of the block before and of this one, for the verdict was given between them; before a promise, twice the
    * validator's clock. Ms since the epoch. While the chain stood still no verdict grew stale.
    */
   span: { from: number; to: number };
