@@ -10,8 +10,8 @@ export type NoRoom = 'Full' | 'SenderFull';
 
 export const MEMPOOL_LIMITS: MempoolLimits = { transactions: 50_000, bytes: 64 * 1024 * 1024, perSender: 20_000 };
 /**
- * Of these, for verdicts: they are stale after a minute of blocks (ADR 2), so no more is promised than a slow chain takes in that time.
- * After a halt, four validators on two shared cores took 150 to 210 a second, of 3.9 KB each.
+ * Of these, for verdicts: they are stale after a minute of blocks (ADR 2), so about as many are promised as a slow chain takes in that time.
+ * After a halt, four validators on two shared cores took 140 to 210 a second, of 3.9 KB each. Smaller ones, of which more fit, were not tried.
  */
 export const PERISHABLE_LIMITS: MempoolLimits = { transactions: 10_000, bytes: 24 * 1024 * 1024, perSender: 5_000 };
 
