@@ -35,7 +35,8 @@ let url = '';
 beforeAll(async () => {
   const app = createApp({
     now: () => Date.UTC(2026, 5, 1, 12),
-    decide: ({ request, record }) => decide(request, record ?? true, { client: client as never, took: (ms) => took.push(ms), isStale: () => isStaleAt(0, 2_000, headAgeMs) }),
+    records: true,
+    decide: (request, record, waits) => decide(request, record, { waits, client: client as never, took: (ms) => took.push(ms), isStale: () => isStaleAt(0, 2_000, headAgeMs) }),
     ready: () => true,
     status: () => Promise.resolve({ mode: 'real-time' }),
     metrics: createMetrics(),
@@ -57,7 +58,7 @@ beforeEach(() => {
 const flow = { data: { classification: 'Restricted' }, source: { region: 'EU' }, destination: { region: 'US' } };
 async function post(body: unknown, path = '/v1/decisions', headers: Record<string, string> = { 'content-type': 'application/json' }) {
   const response = await fetch(`${url}${path}`, { method: 'POST', headers, body: typeof body === 'string' ? body : JSON.stringify(body) });
-  return { status: response.status, body: (await response.json()) as Decision & { decisions: Decision[]; error: { code: string; message: string } } };
+  return { status: response.status, retryAfter: response.headers.get('retry-after'), body: (await response.json()) as Decision & { decisions: Decision[]; error: { code: string; message: string } } };
 }
 
 describe('POST /v1/decisions', () => {
@@ -198,13 +199,33 @@ describe('POST /v1/decisions', () => {
 
 it('has only so many decisions of an address under way, and takes batches again when they are over', async () => {
   const ends: (() => void)[] = [];
-  const waiting = vi.spyOn(client, 'submit').mockImplementation(() => new Promise((resolve) => ends.push(() => resolve({ receiptId: '', acknowledgements: [] } as never))));
+  const waiting = vi.spyOn(client, 'submit').mockImplementation(() => new Promise((resolve) => ends.push(() => resolve({ receiptId: '', acknowledgements: [], finalised: () => Promise.resolve() } as never))));
   onTestFinished(() => waiting.mockRestore());
-  const batch = () => post({ flows: Array<object>(MAX_BATCH).fill(flow) }, '/v1/decisions/batch');
+  const batch = () => post({ flows: [...Array<object>(MAX_BATCH - 1).fill({ ...flow, record: false }), flow] }, '/v1/decisions/batch');
   const first = Array.from({ length: 16 }, batch);
-  await vi.waitFor(() => expect(ends).toHaveLength(16 * MAX_BATCH), 20_000);
-  expect(await batch()).toMatchObject({ status: 503, body: { error: { code: 'Busy' } } });
+  await vi.waitFor(() => expect(ends).toHaveLength(16), 20_000);
+  expect(await batch()).toMatchObject({ status: 503, body: { error: { code: 'Busy', message: expect.stringContaining('are under way') as string } } });
   waiting.mockRestore();
   for (const end of ends) end();
   expect(new Set([...(await Promise.all(first)), await batch()].map(({ status }) => status))).toEqual(new Set([200]));
+});
+
+it.each([
+  ['a block has them', () => undefined],
+  ['no block is waited for any longer', () => Promise.reject(new ChainError('Timeout', 'not final'))],
+])('begins no batch while many decisions of its address wait for a block, also of a batch that failed, until %s', async (_when, end) => {
+  let settle = () => {};
+  const inBlock = new Promise<void>((resolve) => (settle = resolve)).then(end);
+  onTestFinished(settle);
+  const submit = vi.spyOn(client, 'submit').mockResolvedValue({ receiptId: '', acknowledgements: [], finalised: () => inBlock } as never);
+  onTestFinished(() => submit.mockRestore());
+  const batch = () => post({ flows: Array<object>(MAX_BATCH).fill(flow) }, '/v1/decisions/batch');
+  submit.mockRejectedValueOnce(new ChainError('Unreachable', 'no answer'));
+  expect([await batch(), await batch(), await batch(), await batch()].map(({ status }) => status)).toEqual([503, 200, 200, 200]);
+
+  expect(await batch()).toMatchObject({ status: 503, retryAfter: '1', body: { error: { code: 'Busy', message: expect.stringContaining('wait for a block') as string } } });
+  expect((await post({ ...flow, record: false })).status).toBe(200);
+  expect(submit).toHaveBeenCalledTimes(4 * MAX_BATCH);
+  settle();
+  expect((await batch()).status).toBe(200);
 });

@@ -6,7 +6,9 @@ import { HeldBytes } from '../../api/heldBytes.js';
 import { SharedBudget } from '../../api/sharedBudget.js';
 import { ChainError, reasonCodeOf } from '../../chain/client/chainError.js';
 import { cureForAccount } from '../../chain/client/refusals.js';
+import type { FlowRequest } from '../../policy/trafficLight/evaluateFlow.js';
 import { ShapeError } from '../../receipts/shape.js';
+import { Backlog, type Waits } from './backlog.js';
 import { StalePolicies, type Decision } from './decide.js';
 import type { Metrics } from './metrics.js';
 import { MAX_BATCH, openApi } from './openApi.js';
@@ -21,7 +23,9 @@ class Busy extends Error {}
 
 export interface AppParts {
   now(): number;
-  decide(asked: Asked): Promise<Decision>;
+  /** Where a request does not say. */
+  records: boolean;
+  decide(request: FlowRequest, record: boolean, waits: Waits): Promise<Decision>;
   ready(): boolean;
   status(): Promise<object>;
   metrics: Metrics;
@@ -43,7 +47,7 @@ const UNREADABLE: Readonly<Record<number, Fault>> = {
 
 function faultOf(error: unknown): Fault {
   if (error instanceof ShapeError) return { status: 422, code: 'InvalidRequest', message: error.message };
-  if (error instanceof Busy) return { status: 503, code: 'Busy', message: 'not decided, because too many decisions are under way; try again in a moment' };
+  if (error instanceof Busy) return { status: 503, code: 'Busy', message: `not decided, because too many decisions ${error.message}; try again in a moment` };
   if (error instanceof ChainError) {
     const cure = cureForAccount(error, 'this traffic light') ?? 'try again when the validators answer';
     return { status: 503, code: reasonCodeOf(error), message: `not decided, because the decision could not be recorded: ${error.message}; ${cure}` };
@@ -61,7 +65,7 @@ function flowsOf(body: unknown): unknown[] {
 }
 
 /** Others are heard between the decisions of a batch, which can take seconds together. Those to be recorded wait for the validators all at once. */
-async function inTurns(asked: readonly Asked[], decide: AppParts['decide']): Promise<Decision[]> {
+async function inTurns(asked: readonly Asked[], decide: (one: Asked) => Promise<Decision>): Promise<Decision[]> {
   const decisions: Promise<Decision>[] = [];
   let turnBegan = performance.now();
   for (const one of asked) {
@@ -75,13 +79,19 @@ async function inTurns(asked: readonly Asked[], decide: AppParts['decide']): Pro
   return Promise.all(decisions);
 }
 
-export function createApp({ now, decide, ready, status, metrics, failed, held = new HeldBytes() }: AppParts): Express {
+export function createApp({ now, records, decide, ready, status, metrics, failed, held = new HeldBytes() }: AppParts): Express {
   const app = express().disable('x-powered-by');
   const json = express.json({ limit: MAX_BODY_BYTES, type: () => true, inflate: false });
   const only = (method: string): RequestHandler => (request, response) =>
     void response.status(405).set('allow', method).json({ error: { code: 'MethodNotAllowed', message: `use ${method} on ${request.path}` } });
   const underWay = new SharedBudget(MOST_UNDER_WAY);
-  const decideAll = ({ remoteAddress = '' }: Socket, asked: readonly Asked[]) => underWay.during(remoteAddress, asked.length, () => inTurns(asked, decide)) ?? Promise.reject(new Busy());
+  const backlog = new Backlog();
+  const busy = (because: string) => Promise.reject(new Busy(because));
+  const decideAll = ({ remoteAddress = '' }: Socket, asked: readonly Asked[]) => {
+    const recorded = asked.filter(({ record = records }) => record).length;
+    const work = (waits: Waits) => inTurns(asked, ({ request, record = records }) => decide(request, record, waits));
+    return underWay.during(remoteAddress, asked.length, () => backlog.during(remoteAddress, recorded, work) ?? busy('wait for a block')) ?? busy('are under way');
+  };
 
   app.use(held.addBody);
   app.post('/v1/decisions', json, async ({ body, socket }, response) => void response.json((await decideAll(socket, [readRequest(body, now())]))[0]));
@@ -101,7 +111,8 @@ export function createApp({ now, decide, ready, status, metrics, failed, held = 
   const onError: ErrorRequestHandler = (error: unknown, _request, response, _next) => {
     const { status: code, ...fault } = faultOf(error);
     metrics.refused.inc({ code: fault.code });
-    if (code >= 500 && !(error instanceof Busy)) failed(error);
+    if (error instanceof Busy) response.set('retry-after', '1');
+    else if (code >= 500) failed(error);
     response.status(code).json({ error: fault });
   };
   app.use(onError);

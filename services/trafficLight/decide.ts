@@ -4,6 +4,7 @@ import { isPolicyRace } from '../../chain/client/refusals.js';
 import type { ChainClient } from '../../chain/client/types.js';
 import { evaluateFlow, type FlowRequest } from '../../policy/trafficLight/evaluateFlow.js';
 import type { Verdict } from '../../policy/types.js';
+import type { Waits } from './backlog.js';
 
 /** The plan's TrafficLightDecision, in JSON. */
 export interface Decision {
@@ -41,6 +42,7 @@ export interface Deciding {
   /** Tells how long the decision itself took, ms. */
   took: (milliseconds: number) => void;
   isStale: () => boolean;
+  waits: Waits;
 }
 
 function decisionOf(request: FlowRequest, verdict: Verdict, recorded: Decision['recorded']): Decision {
@@ -63,7 +65,7 @@ function decisionOf(request: FlowRequest, verdict: Verdict, recorded: Decision['
 }
 
 /** Throws ChainError when a decision that is to be recorded cannot be, and StalePolicies for one that no validator would check: then there is none. */
-export async function decide(request: FlowRequest, record: boolean, { client, took, isStale }: Deciding): Promise<Decision> {
+export async function decide(request: FlowRequest, record: boolean, { client, took, isStale, waits }: Deciding): Promise<Decision> {
   for (let attempt = 1; ; attempt++) {
     const began = performance.now();
     const verdict = evaluateFlow(client.policySet(), request);
@@ -71,8 +73,9 @@ export async function decide(request: FlowRequest, record: boolean, { client, to
     if (!record && isStale()) throw new StalePolicies();
     if (!record) return decisionOf(request, verdict, null);
     try {
-      const { receiptId, acknowledgements } = await client.submit('flow.decision', { request, verdict });
-      return decisionOf(request, verdict, { receiptId, acknowledgements: acknowledgements.length });
+      const submission = await client.submit('flow.decision', { request, verdict });
+      waits(submission.finalised());
+      return decisionOf(request, verdict, { receiptId: submission.receiptId, acknowledgements: submission.acknowledgements.length });
     } catch (error) {
       if (!isPolicyRace(error) || attempt === ATTEMPTS) throw error;
       await sleep(RACE_PAUSE_MS);

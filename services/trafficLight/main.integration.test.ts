@@ -66,6 +66,16 @@ describe('the traffic light on live validators', () => {
     expect(body.decisions.map(({ state, allowed, recorded }) => [state, allowed, recorded !== null])).toEqual([['Red', false, true], ['Green', true, true]]);
   });
 
+  it('takes only so many decisions that no block has, and more when blocks have them', async () => {
+    await until('the chain to be at rest', async () => (await set.status(0)).mempool.size === 0);
+    await set.kill('SIGKILL', 2, 3);
+    const batch = () => ask({ flows: Array<object>(200).fill(flow) }, '/v1/decisions/batch');
+    for (let times = 0; times < 5; times++) expect((await batch()).status).toBe(200);
+    expect((await batch()).body.error.code).toBe('Busy');
+    set.start(2, 3);
+    await until('a batch to be taken again', async () => (await batch()).status === 200);
+  });
+
   it('goes on with one validator gone, and decides nothing that it cannot have recorded with three gone', async () => {
     await set.kill('SIGKILL', 3);
     expect((await ask(flow)).status).toBe(200);

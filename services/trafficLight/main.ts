@@ -48,10 +48,10 @@ async function run(config: TrafficLightConfig): Promise<void> {
   const app = createApp({
     // What has expired for the validators has for a clock that is behind.
     now: () => Math.max(Date.now(), ready ? client.head().timestamp : 0),
-    async decide({ request, record }) {
-      const recording = record ?? config.pipelineMode === 'real-time';
-      const decision = await decide(request, recording, { client, took, isStale });
-      metrics.decisions.inc({ light: decision.state, recorded: String(recording) });
+    records: config.pipelineMode === 'real-time',
+    async decide(request, record, waits) {
+      const decision = await decide(request, record, { client, took, isStale, waits });
+      metrics.decisions.inc({ light: decision.state, recorded: String(record) });
       logger.debug('decided', { decisionId: request.decisionId, state: decision.state, receiptId: decision.recorded?.receiptId });
       return decision;
     },

@@ -62,7 +62,7 @@ const decision = {
 const fault = { type: 'object', properties: { error: { type: 'object', properties: { code: { type: 'string' }, message: { type: 'string' } } } } };
 const json = (schema: object) => ({ content: { 'application/json': { schema } } });
 const reference = (name: string) => ({ $ref: `#/components/schemas/${name}` });
-const faults = Object.fromEntries([['400', 'The body is no JSON.'], ['413', 'The body is too large.'], ['422', 'A member is missing, unknown or has a value that is not allowed; the message names it.'], ['503', 'The decision was to be recorded and too few validators took it, or it was not to be and no block has come for a minute, or too many decisions are under way; there is no decision.']].map(([status, description]) => [status, { description, ...json(reference('Fault')) }]));
+const faults = Object.fromEntries([['400', 'The body is no JSON.'], ['413', 'The body is too large.'], ['422', 'A member is missing, unknown or has a value that is not allowed; the message names it.'], ['503', 'The decision was to be recorded and too few validators took it, or it was not to be and no block has come for a minute, or too many decisions are under way or wait for a block (code Busy, with Retry-After); there is no decision.']].map(([status, description]) => [status, { description, ...json(reference('Fault')) }]));
 
 export const MAX_BATCH = 256;
 
