@@ -39,3 +39,8 @@ export function podLetIn(type: TransactionType, payload: Payloads[TransactionTyp
 export function podPlaced(type: TransactionType, payload: Payloads[TransactionType]): string | undefined {
   return type === 'placement.request' ? (payload as Payloads['placement.request']).podUid : undefined;
 }
+
+/** Of the object that a verdict is about; '' where that has none. */
+export function namespaceJudged(type: TransactionType, payload: Payloads[TransactionType]): string | undefined {
+  return type === 'admission.verdict' ? (payload as Payloads['admission.verdict']).facts.object.namespace : undefined;
+}

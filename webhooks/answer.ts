@@ -12,6 +12,7 @@ import { allowQuietly, type AdmissionAnswer, type AdmissionRequest } from './adm
 import type { Check, CheckContext } from './checks/check.js';
 import { holdsNobodyUp } from './checks/enforcement.js';
 import { NameNotKept } from './personal/personalNames.js';
+import { recordVerdict, TooManyWait, type AnswerContext } from './recordVerdict.js';
 import { registrationFor, type Registration } from './registry.js';
 import { inTime, withoutWaiting } from './withoutWaiting.js';
 
@@ -91,7 +92,7 @@ async function gather(request: AdmissionRequest, check: Check, context: CheckCon
 }
 
 /** null: the request is not the check's concern. When policies change under the question, it is asked once more, from its facts on. */
-async function decide(request: AdmissionRequest, { check, asked }: Registration, context: CheckContext): Promise<Recorded | null> {
+async function decide(request: AdmissionRequest, { check, asked }: Registration, context: AnswerContext): Promise<Recorded | null> {
   const gathered = await gather(request, check, context);
   if (gathered === null) return null;
   for (let attempt = 1; ; attempt++) {
@@ -100,8 +101,7 @@ async function decide(request: AdmissionRequest, { check, asked }: Registration,
     const verdict = evaluate(context.client.policySet(), facts);
     if (request.dryRun) return { facts, verdict, receiptId: null };
     try {
-      const { receiptId } = await context.client.submit('admission.verdict', { facts, verdict });
-      return { facts, verdict, receiptId };
+      return { facts, verdict, receiptId: await recordVerdict(request, { facts, verdict }, context) };
     } catch (error) {
       if (isPolicyRace(error) && attempt < ATTEMPTS) await otherPolicySet(context.client, verdict.policyHeight);
       // A failure would let it through.
@@ -136,6 +136,7 @@ function failure(error: unknown): Answered {
       };
     return { answer: refusing(503, `refused, because ${whyUndecided(error)}`), decision: 'failed', code: reasonCodeOf(error), detail: error.message };
   }
+  if (error instanceof TooManyWait) return { answer: refusing(429, `refused, because ${error.message}; ask less often, or try again when the chain has caught up`), decision: 'failed', code: error.name };
   if (error instanceof NameNotKept) return { answer: refusing(503, `refused, because ${error.message}`), decision: 'failed', code: 'NameNotKept', detail: String(error.cause) };
   if (error instanceof KubeError && !['BadRequest', 'NotFound'].includes(error.code)) {
     const rights = error.status === 403 ? ', and if it stays so, see that the webhooks have the rights of config/rbac' : '';
@@ -176,7 +177,7 @@ async function warningsOf(request: AdmissionRequest, { warn }: Registration, con
   }
 }
 
-export async function answerValidating(request: AdmissionRequest, context: CheckContext): Promise<Answered> {
+export async function answerValidating(request: AdmissionRequest, context: AnswerContext): Promise<Answered> {
   try {
     const registration = registrationFor(request.resource.group, request.resource.resource, request.subResource);
     if (!registration) return notRegistered(request);

@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { CommanderError } from 'commander';
+import { Backlog } from '../api/backlog.js';
 import { drain } from '../api/drain.js';
 import { createHealthServer } from '../api/healthServer.js';
 import { listen } from '../api/listen.js';
@@ -17,7 +18,6 @@ import { untilReached } from '../chain/client/untilReached.js';
 import type { KubeApi, KubeApiOptions } from '../kube/kubeApi.js';
 import { kubeApiFor } from '../kube/kubeApiFor.js';
 import { answerMutating, answerValidating } from './answer.js';
-import type { CheckContext } from './checks/check.js';
 import { holdsNobodyUp } from './checks/enforcement.js';
 import { ConfigError, readConfig, type WebhookConfig } from './config.js';
 import { liveObjects } from './liveObjects.js';
@@ -28,6 +28,7 @@ import { PlacementBook } from './placementBook.js';
 import { watchNamespaces } from './namespaces.js';
 import { watchPersonalNames } from './personal/openingSecrets.js';
 import { createApp, createHttpsServer } from './server.js';
+import { BACKLOG_BYTES, type AnswerContext } from './recordVerdict.js';
 import { Turns } from './turns.js';
 import { certificateFor, Upkeep } from './upkeep.js';
 
@@ -75,8 +76,9 @@ async function run(config: WebhookConfig): Promise<void> {
   const persons = watchPersonalNames(api, logger, metrics, lookups);
   const placements = new PlacementBook();
   client.onBlock((block) => placements.note(block));
-  const context: CheckContext = {
+  const context: AnswerContext = {
     client,
+    backlog: new Backlog(BACKLOG_BYTES),
     missed: () => missed.fault,
     placements,
     persons: persons.names,

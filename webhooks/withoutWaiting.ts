@@ -11,7 +11,7 @@ export const inTime = async <T>(asked: Promise<T>, ms: number): Promise<T> =>
   (await settlesWithin(asked, Math.max(0, ms))) ? asked : Promise.reject(new KubeError('Unreachable', 0, 'no answer in time'));
 
 /** For one request, from now on. */
-export function withoutWaiting(context: CheckContext): CheckContext {
+export function withoutWaiting<Context extends CheckContext>(context: Context): Context {
   const until = performance.now() + LOOKUPS_MS;
   const soon = <T>(asked: Promise<T>): Promise<T> => inTime(asked, until - performance.now());
   return {

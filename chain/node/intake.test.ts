@@ -9,9 +9,10 @@ import { sha256Hex } from '../../crypto/hash.js';
 import { ChainState } from './chainState.js';
 import { testValidators } from '../../receipts/testing/testValidators.js';
 import { verifyAcknowledgement } from '../client/acknowledgement.js';
+import { evaluate } from '../../policy/evaluate.js';
 import { evaluateFlow } from '../../policy/trafficLight/evaluateFlow.js';
 import { policyPointer, policySetAt } from '../ledger/policySet/policySet.js';
-import { flowRequest } from '../ledger/testing/samplePayloads.js';
+import { flowRequest, podFacts } from '../ledger/testing/samplePayloads.js';
 import { acknowledgementMessage } from '../signedMessages.js';
 import type { Genesis } from '../types.js';
 import { Intake } from './intake.js';
@@ -204,6 +205,16 @@ describe('Intake', () => {
       const { intake, chain, stop } = await start({ genesis, ofPerishables: { transactions: 4, bytes: 1e6, perSender: 2 } });
       const { acknowledgements, refusals } = await intake.submit([...Array.from({ length: 3 }, () => decision(chain, Date.now())), testReport(network, 'a')]);
       expect([acknowledgements.length, refusals.map(({ code }) => code)]).toEqual([3, ['MempoolSenderFull']]);
+      await stop();
+    });
+
+    it('knows the namespace that each is about, by which they take turns', async () => {
+      const { intake, chain, pool, stop } = await start({ genesis });
+      const facts = podFacts('cart', { time: Date.now(), cluster: null });
+      const verdict = evaluate(policySetAt(chain.state, policyPointer(chain.state).policyHeight)!, facts);
+      await intake.submit([testTransaction(network, 'admission.verdict', { facts, verdict })]);
+      await intake.submit([decision(chain, Date.now())]);
+      expect([...pool.all()].map(({ namespace }) => namespace)).toEqual(['payments', undefined]);
       await stop();
     });
 

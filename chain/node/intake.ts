@@ -9,7 +9,7 @@ import { cutText } from '../../receipts/write/buildStatement.js';
 import { makeBatch } from '../batchSignature.js';
 import { REFUSAL_BYTES } from '../client/answers.js';
 import { acknowledgementMessage, acknowledgementsMessage } from '../signedMessages.js';
-import { isPatient, isPerishable, isUnhurried, podLetIn, podPlaced } from '../patience.js';
+import { isPatient, isPerishable, isUnhurried, namespaceJudged, podLetIn, podPlaced } from '../patience.js';
 import { checkTransaction, type CheckContext } from '../ledger/checkTransaction.js';
 import { LedgerError } from '../ledger/ledgerError.js';
 import { protocolAt } from '../ledger/protocol/protocol.js';
@@ -202,8 +202,8 @@ export class Intake {
     const { type, payload, sender, validUntil } = body;
     // A validator of 0.1.0 expects a block for everything, and would have left the round when that comes: it would lose its share of the seals.
     const unhurried = isUnhurried(type) && protocolAt(this.chain.state, this.chain.height + 1) >= 2;
-    const [letsIn, places] = [podLetIn(type, payload), podPlaced(type, payload)];
-    return { id, raw, leaf: toHex(leaf), sender, isStranger: this.#isStranger(sender), isPerishable: isPerishable(type), validUntil, patient: unhurried || isPatient(type, payload), unhurried, letsIn, places, since: performance.now(), bytes: Buffer.byteLength(raw), own, durable };
+    const [letsIn, places, namespace] = [podLetIn(type, payload), podPlaced(type, payload), namespaceJudged(type, payload)];
+    return { id, raw, leaf: toHex(leaf), sender, isStranger: this.#isStranger(sender), isPerishable: isPerishable(type), validUntil, patient: unhurried || isPatient(type, payload), unhurried, letsIn, places, namespace, since: performance.now(), bytes: Buffer.byteLength(raw), own, durable };
   }
 
   /** Whoever bonds for a key opens an account for it, with the role `validator` alone. */

@@ -106,6 +106,17 @@ describe('Mempool', () => {
     expect(pool.inTurns({ transactions: 1e6, bytes: 1e9 })).toHaveLength(57);
   });
 
+  it("gives each namespace its turn within its webhook's, and the webhook no more turns by that", () => {
+    const pool = new Mempool();
+    const add = (namespace: string, count: number) => Array.from({ length: count }, (_, i) => pool.add({ ...entry(`${namespace} ${i}`, 'webhook', 4_096), namespace }));
+    add('flood', 1_000);
+    add('shop', 2);
+    add('lab', 1);
+    for (let i = 0; i < 3; i++) pool.add(entry(`placement ${i}`, 'operator', 4_096));
+    const order = pool.inTurns({ transactions: 10, bytes: 1e6 }).map(({ id }) => id);
+    expect(order.join(', ')).toBe('flood 0, placement 0, shop 0, placement 1, lab 0, placement 2, flood 1, shop 1, flood 2, flood 3');
+  });
+
   it('selects as many as fit and keeps them', () => {
     const pool = new Mempool();
     for (const [id, bytes] of [['a', 10], ['b', 30], ['c', 5]] as const) pool.add(entry(id, 's', bytes)); // prettier-ignore

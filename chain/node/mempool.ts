@@ -9,6 +9,8 @@ export interface Waiting {
   sender: string;
   /** Its sender is an account such as anybody can open, any number of them: all these have one turn between them, and none of the room that is kept free. */
   isStranger?: boolean;
+  /** Of the object, if it is a verdict: a webhook sends those of all tenants, who take turns within its own. */
+  namespace?: string | undefined;
   /** It grows stale by waiting (chain/patience.ts). */
   isPerishable?: boolean;
   validUntil: number;
@@ -51,6 +53,17 @@ function* turnsOf(all: readonly Iterator<Waiting, undefined>[]): Generator<Waiti
     }
     lanes = lanes.filter(({ taken }) => taken < Infinity);
   }
+}
+
+/** Of one sender. The namespace that has waited longest is first. */
+function byNamespace({ waiting }: Queue): Iterator<Waiting, undefined> {
+  const lanes = new Map<string | undefined, Waiting[]>();
+  for (const entry of waiting.values()) {
+    const lane = lanes.get(entry.namespace);
+    if (lane) lane.push(entry);
+    else lanes.set(entry.namespace, [entry]);
+  }
+  return turnsOf([...lanes.values()].map((lane) => lane.values()));
 }
 
 export class Mempool {
@@ -141,14 +154,14 @@ export class Mempool {
     return expired;
   }
 
-  /** As many as fit, of all senders in turn, each one's oldest first; they stay until they are removed. One that does not fit the rest of the block ends the selection. */
+  /** As many as fit, of all senders in turn, and so of each one's namespaces, the oldest first; they stay until they are removed. One that does not fit the rest of the block ends the selection. */
   inTurns({ transactions, bytes }: { transactions: number; bytes: number }): Waiting[] {
     const chosen: Waiting[] = [];
     let left = bytes;
     const queues = [...this.#queues.values()];
     const strangers = queues.filter(({ isStranger }) => isStranger);
     const lanes = queues.filter((queue) => !queue.isStranger || queue === strangers[0]);
-    for (const entry of turnsOf(lanes.map(({ isStranger, waiting }) => (isStranger ? turnsOf(strangers.map((one) => one.waiting.values())) : waiting.values())))) {
+    for (const entry of turnsOf(lanes.map((queue) => (queue.isStranger ? turnsOf(strangers.map((one) => one.waiting.values())) : byNamespace(queue))))) {
       left -= entry.bytes;
       if (chosen.length === transactions || left < 0) break;
       chosen.push(entry);

@@ -2,13 +2,13 @@
 import type { Socket } from 'node:net';
 import { setImmediate } from 'node:timers/promises';
 import express, { type ErrorRequestHandler, type Express, type RequestHandler } from 'express';
+import { Backlog, type Waits } from '../../api/backlog.js';
 import { HeldBytes } from '../../api/heldBytes.js';
 import { SharedBudget } from '../../api/sharedBudget.js';
 import { ChainError, reasonCodeOf } from '../../chain/client/chainError.js';
 import { cureForAccount } from '../../chain/client/refusals.js';
 import type { FlowRequest } from '../../policy/trafficLight/evaluateFlow.js';
 import { ShapeError } from '../../receipts/shape.js';
-import { Backlog, type Waits } from './backlog.js';
 import { StalePolicies, type Decision } from './decide.js';
 import type { Metrics } from './metrics.js';
 import { MAX_BATCH, openApi } from './openApi.js';
@@ -18,6 +18,8 @@ export const MAX_BODY_BYTES = 1_048_576;
 const TURN_MS = 5;
 /** Decisions, of which one address can have half. Each takes kilobytes until the validators have it, also if its client has gone. */
 const MOST_UNDER_WAY = 32 * MAX_BATCH;
+/** Recorded ones that no block has yet. Well below what validators let wait of one sender (chain/node/mempoolRoom.ts): beyond that they refuse some of every batch, and record the rest for nobody. */
+const MOST_WAITING = 8 * MAX_BATCH;
 
 class Busy extends Error {}
 
@@ -85,7 +87,7 @@ export function createApp({ now, records, decide, ready, status, metrics, failed
   const only = (method: string): RequestHandler => (request, response) =>
     void response.status(405).set('allow', method).json({ error: { code: 'MethodNotAllowed', message: `use ${method} on ${request.path}` } });
   const underWay = new SharedBudget(MOST_UNDER_WAY);
-  const backlog = new Backlog();
+  const backlog = new Backlog(MOST_WAITING);
   const busy = (because: string) => Promise.reject(new Busy(because));
   const decideAll = ({ remoteAddress = '' }: Socket, asked: readonly Asked[]) => {
     const recorded = asked.filter(({ record = records }) => record).length;

@@ -1,10 +1,10 @@
 // Decides on a flow and, where it is asked for, has the decision taken by f+1 validators before it is answered.
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { Waits } from '../../api/backlog.js';
 import { isPolicyRace } from '../../chain/client/refusals.js';
 import type { ChainClient } from '../../chain/client/types.js';
 import { evaluateFlow, type FlowRequest } from '../../policy/trafficLight/evaluateFlow.js';
 import type { Verdict } from '../../policy/types.js';
-import type { Waits } from './backlog.js';
 
 /** The plan's TrafficLightDecision, in JSON. */
 export interface Decision {

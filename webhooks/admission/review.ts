@@ -36,8 +36,8 @@ export interface KubeObject {
 export interface AdmissionAnswer {
   allowed: boolean;
   message: string;
-  /** HTTP status of a refusal: 403 by policy, 503 when nobody could decide. */
-  status: 403 | 422 | 500 | 503;
+  /** HTTP status of a refusal: 403 by policy, 429 when too many wait, 503 when nobody could decide. */
+  status: 403 | 422 | 429 | 500 | 503;
   warnings: string[];
   auditAnnotations: Record<string, string>;
   /** JSON patch of a mutating answer. */
@@ -127,7 +127,7 @@ export function readReview(body: unknown): AdmissionRequest {
   };
 }
 
-const REASONS = { 403: 'Forbidden', 422: 'Invalid', 500: 'InternalError', 503: 'ServiceUnavailable' } as const;
+const REASONS = { 403: 'Forbidden', 422: 'Invalid', 429: 'TooManyRequests', 500: 'InternalError', 503: 'ServiceUnavailable' } as const;
 /** The API server cuts warnings beyond this length, and drops one with a control character, as the newline that ends a clause. */
 const MAX_WARNING = 256;
 const shorten = (text: string) => (text.length > MAX_WARNING ? `${text.slice(0, MAX_WARNING - 1)}…` : text);

@@ -1,13 +1,14 @@
 // Requests, pods and a policy set for tests: an EU cluster whose Restricted data stays in the EU.
+import { Backlog } from '../../api/backlog.js';
 import { withDefaults } from '../../api/defaults.js';
 import type { AgreementSpec, BisoPolicySpec, EncClusterSpec, TrafficRuleSpec } from '../../api/index.js';
 import { LABELS, SCHEDULER_NAME } from '../../api/labels.js';
 import type { PodLike } from '../../policy/pod/podLike.js';
 import type { PolicySet } from '../../policy/types.js';
 import type { AdmissionRequest, KubeObject } from '../admission/review.js';
-import type { CheckContext } from '../checks/check.js';
 import { PersonalNames } from '../personal/personalNames.js';
 import { PlacementBook } from '../placementBook.js';
+import { BACKLOG_BYTES, type AnswerContext } from '../recordVerdict.js';
 import { ScriptedChain } from './scriptedChain.js';
 
 export const NOW = Date.parse('2026-11-23T12:00:00Z');
@@ -75,9 +76,10 @@ export function policySet(changes: Partial<PolicySet> = {}): PolicySet {
 export const ENFORCED = { [LABELS.enforced]: 'true' };
 const NAMESPACES: Record<string, Record<string, string>> = { payments: ENFORCED, free: {} };
 
-export function testContext(chain = new ScriptedChain(policySet())): CheckContext & { client: ScriptedChain } {
+export function testContext(chain = new ScriptedChain(policySet())): AnswerContext & { client: ScriptedChain } {
   return {
     client: chain,
+    backlog: new Backlog(BACKLOG_BYTES),
     placements: new PlacementBook(),
     persons: new PersonalNames({ keep: () => Promise.resolve() }),
     namespaceLabels: (name) => (NAMESPACES[name] ? Promise.resolve(NAMESPACES[name]) : Promise.reject(new Error(`namespace ${name} cannot be read`))),

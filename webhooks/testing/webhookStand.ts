@@ -4,11 +4,11 @@ import type https from 'node:https';
 import type { AddressInfo } from 'node:net';
 import os from 'node:os';
 import path from 'node:path';
+import { Backlog } from '../../api/backlog.js';
 import type { KubeApi } from '../../kube/kubeApi.js';
 import { kubeApiFromFile } from '../../kube/kubeApiFromFile.js';
 import type { PolicySet } from '../../policy/types.js';
 import { answerMutating, answerValidating } from '../answer.js';
-import type { CheckContext } from '../checks/check.js';
 import { createLogger } from '../logger.js';
 import { createMetrics } from '../metrics.js';
 import { watchNamespaces, type Namespaces } from '../namespaces.js';
@@ -17,6 +17,7 @@ import { identityPolicies, registerIdentityPolicy } from '../identityPolicy.js';
 import { OPERATOR_USER } from '../ownObjects.js';
 import { PlacementBook } from '../placementBook.js';
 import { liveObjects } from '../liveObjects.js';
+import { BACKLOG_BYTES, type AnswerContext } from '../recordVerdict.js';
 import { register, type Reachable } from '../register.js';
 import { createApp, createHttpsServer } from '../server.js';
 import { selfMade, type ServingCertificate } from '../tls/certificates.js';
@@ -54,8 +55,9 @@ export class WebhookStand {
     this.#namespaces = watchNamespaces(this.#api, this.#logger, this.metrics);
     this.#persons = watchPersonalNames(this.#api, this.#logger, this.metrics);
     await Promise.all([this.#namespaces.start(), this.#persons.start()]);
-    const context: CheckContext = {
+    const context: AnswerContext = {
       client: this.chain,
+      backlog: new Backlog(BACKLOG_BYTES),
       missed: () => undefined,
       placements: new PlacementBook(),
       persons: this.#persons.names,

@@ -1,0 +1,40 @@
+// Hands a verdict to the validators, unless too many of its kind wait for a block: a tenant that asks without pause must not take the room of all others.
+import type { Backlog } from '../api/backlog.js';
+import type { Payloads } from '../chain/types.js';
+import type { AdmissionRequest } from './admission/review.js';
+import type { CheckContext } from './checks/check.js';
+import { holdsNobodyUp } from './checks/enforcement.js';
+
+/** Of one replica: the validators have room for three that have so much (chain/node/mempoolRoom.ts). */
+export const BACKLOG_BYTES = 6 * 1024 * 1024;
+/** Of a transaction, beside its payload. */
+const ENVELOPE_BYTES = 1_024;
+/** Validators count transactions too, and take none that is larger. */
+const COUNTED_BYTES = { least: 2_560, most: 512 * 1024 };
+/** By then a chain that makes blocks has it, or would refuse it as stale. */
+const COUNTED_MS = 60_000;
+
+export class TooManyWait extends Error {
+  override readonly name = 'TooManyWait';
+}
+
+export interface AnswerContext extends CheckContext {
+  backlog: Backlog;
+}
+
+const weightOf = (payload: object): number => Math.min(COUNTED_BYTES.most, Math.max(COUNTED_BYTES.least, ENVELOPE_BYTES + Buffer.byteLength(JSON.stringify(payload))));
+
+/**
+ * The id of its receipt, once f+1 validators have acknowledged it. Rejects with ChainError or TooManyWait.
+ * Not held back: the operator, which has to cut off the pods of whoever floods, and namespaces where that would only cost the receipt.
+ */
+export function recordVerdict({ namespace, resource, subResource, user }: AdmissionRequest, payload: Payloads['admission.verdict'], context: AnswerContext): Promise<string> {
+  const about = [resource.resource, subResource].filter(Boolean).join('/') + (namespace && ` in namespace ${namespace}`);
+  const weight = user === context.operatorUser || holdsNobodyUp(namespace, context) ? 0 : weightOf(payload);
+  const recorded = context.backlog.during(about, weight, async (waits) => {
+    const submission = await context.client.submit('admission.verdict', payload);
+    waits(submission.finalised(COUNTED_MS));
+    return submission.receiptId;
+  });
+  return recorded ?? Promise.reject(new TooManyWait(`too many verdicts about ${about} wait for a block`));
+}
