@@ -7,9 +7,15 @@ export class SharedBudget {
 
   /** What the work comes to; undefined where it is not begun. */
   during<T>(address: string, amount: number, work: () => Promise<T>): Promise<T> | undefined {
+    const giveBack = this.take(address, amount);
+    return giveBack && (async () => work())().finally(giveBack);
+  }
+
+  /** What gives it back, to be called once; undefined where it is too much. */
+  take(address: string, amount: number): (() => void) | undefined {
     if ((this.#taken.get(address) ?? 0) + amount > this.free - amount) return undefined;
     this.#add(address, amount);
-    return (async () => work())().finally(() => this.#add(address, -amount));
+    return () => this.#add(address, -amount);
   }
 
   #add(address: string, amount: number): void {

@@ -38,12 +38,19 @@ describe('recordVerdict', () => {
   it.each<[string, Asked, number]>([
     ['another namespace', { namespace: 'shop' }, 10],
     ['another kind of request', { subResource: 'exec' }, 10],
+    ['an exception', { namespace: '', resource: { group: 'enc.metanode.io', version: 'v1alpha1', resource: 'policyexceptions' } }, 10],
     ['the operator, without limit', { user: 'operator' }, 100],
     ['kube-system, without limit', { namespace: 'kube-system' }, 100],
     ['a host namespace, without limit', { namespace: 'network-plugin' }, 100],
   ])('goes on for %s', async (_who, asked, recorded) => {
     const { flood } = slowChain(40 * 2_560);
     expect([await flood({}), await flood(asked, 0, 100)]).toEqual([20, recorded]);
+  });
+
+  it('leaves others an eighth, whatever one namespace asks for', async () => {
+    const { flood } = slowChain(80 * 2_560);
+    for (const subResource of ['', 'eviction', 'exec', 'attach', 'portforward', 'proxy', 'status']) await flood({ subResource });
+    expect(await flood({ namespace: 'shop' })).toBe(5);
   });
 
   it('goes on when a block has them', async () => {

@@ -22,15 +22,22 @@ export interface AnswerContext extends CheckContext {
   backlog: Backlog;
 }
 
+/** Who shares a part of the room. Pods that are made without pause hold up no drain, and no change of their Workload; with more kinds, one namespace could have nearly all. */
+function askerOf({ namespace, resource, subResource }: AdmissionRequest): string {
+  if (namespace === '') return resource.resource;
+  const kind = subResource === 'eviction' ? 'evictions' : resource.resource === 'pods' && subResource === '' ? 'pods' : 'other requests';
+  return `${kind} in namespace ${namespace}`;
+}
+
 const weightOf = (payload: object): number => Math.min(COUNTED_BYTES.most, Math.max(COUNTED_BYTES.least, ENVELOPE_BYTES + Buffer.byteLength(JSON.stringify(payload))));
 
 /**
  * The id of its receipt, once f+1 validators have acknowledged it. Rejects with ChainError or TooManyWait.
  * Not held back: the operator, which has to cut off the pods of whoever floods, and namespaces where that would only cost the receipt.
  */
-export function recordVerdict({ namespace, resource, subResource, user }: AdmissionRequest, payload: Payloads['admission.verdict'], context: AnswerContext): Promise<string> {
-  const about = [resource.resource, subResource].filter(Boolean).join('/') + (namespace && ` in namespace ${namespace}`);
-  const weight = user === context.operatorUser || holdsNobodyUp(namespace, context) ? 0 : weightOf(payload);
+export function recordVerdict(request: AdmissionRequest, payload: Payloads['admission.verdict'], context: AnswerContext): Promise<string> {
+  const about = askerOf(request);
+  const weight = request.user === context.operatorUser || holdsNobodyUp(request.namespace, context) ? 0 : weightOf(payload);
   const recorded = context.backlog.during(about, weight, async (waits) => {
     const submission = await context.client.submit('admission.verdict', payload);
     waits(submission.finalised(COUNTED_MS));

@@ -113,8 +113,15 @@ describe('Mempool', () => {
     add('shop', 2);
     add('lab', 1);
     for (let i = 0; i < 3; i++) pool.add(entry(`placement ${i}`, 'operator', 4_096));
-    const order = pool.inTurns({ transactions: 10, bytes: 1e6 }).map(({ id }) => id);
+    const order = pool.inTurns({ transactions: 10, bytes: 1e6 }, 0).map(({ id }) => id);
     expect(order.join(', ')).toBe('flood 0, placement 0, shop 0, placement 1, lab 0, placement 2, flood 1, shop 1, flood 2, flood 3');
+  });
+
+  it('takes verdicts that have waited for half a minute out of turn, before they are stale', () => {
+    const pool = new Mempool();
+    for (const [id, since] of [['many 0', 0], ['many 1', 0], ['many 2', 1], ['many 3', 1], ['few 0', 2]] as const) pool.add({ ...entry(id, 'webhook', 4_096), namespace: id.slice(0, -2), since }); // prettier-ignore
+    const order = (now: number) => pool.inTurns({ transactions: 5, bytes: 1e6 }, now).map(({ id }) => id).join(', ');
+    expect([order(30_000), order(30_001)]).toEqual(['many 0, few 0, many 1, many 2, many 3', 'many 0, many 1, many 2, few 0, many 3']);
   });
 
   it('selects as many as fit and keeps them', () => {

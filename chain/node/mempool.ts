@@ -33,6 +33,8 @@ export type AddOutcome = 'added' | 'known' | NoRoom;
 
 /** What each sender may add to a block before it is the next one's turn. */
 const TURN_BYTES = 4_096;
+/** Half of the time after which a verdict is stale: by turns alone, those of a namespace with many would wait beyond it. */
+const OVERDUE_MS = 30_000;
 
 /** What waits of one sender, the oldest first. */
 interface Queue {
@@ -55,15 +57,16 @@ function* turnsOf(all: readonly Iterator<Waiting, undefined>[]): Generator<Waiti
   }
 }
 
-/** Of one sender. The namespace that has waited longest is first. */
-function byNamespace({ waiting }: Queue): Iterator<Waiting, undefined> {
+/** Of one sender: what is overdue, the oldest first, and then each namespace in turn. */
+function* byNamespace({ waiting }: Queue, now: number): Generator<Waiting, undefined> {
   const lanes = new Map<string | undefined, Waiting[]>();
   for (const entry of waiting.values()) {
     const lane = lanes.get(entry.namespace);
-    if (lane) lane.push(entry);
+    if (now - entry.since > OVERDUE_MS) yield entry;
+    else if (lane) lane.push(entry);
     else lanes.set(entry.namespace, [entry]);
   }
-  return turnsOf([...lanes.values()].map((lane) => lane.values()));
+  yield* turnsOf([...lanes.values()].map((lane) => lane.values()));
 }
 
 export class Mempool {
@@ -155,13 +158,13 @@ export class Mempool {
   }
 
   /** As many as fit, of all senders in turn, and so of each one's namespaces, the oldest first; they stay until they are removed. One that does not fit the rest of the block ends the selection. */
-  inTurns({ transactions, bytes }: { transactions: number; bytes: number }): Waiting[] {
+  inTurns({ transactions, bytes }: { transactions: number; bytes: number }, now = performance.now()): Waiting[] {
     const chosen: Waiting[] = [];
     let left = bytes;
     const queues = [...this.#queues.values()];
     const strangers = queues.filter(({ isStranger }) => isStranger);
     const lanes = queues.filter((queue) => !queue.isStranger || queue === strangers[0]);
-    for (const entry of turnsOf(lanes.map((queue) => (queue.isStranger ? turnsOf(strangers.map((one) => one.waiting.values())) : byNamespace(queue))))) {
+    for (const entry of turnsOf(lanes.map((queue) => (queue.isStranger ? turnsOf(strangers.map((one) => one.waiting.values())) : byNamespace(queue, now))))) {
       left -= entry.bytes;
       if (chosen.length === transactions || left < 0) break;
       chosen.push(entry);
