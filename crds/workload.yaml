@@ -213,7 +213,7 @@ spec:
                 selector: { type: string, maxLength: 512, description: 'Selects its pods, for HorizontalPodAutoscalers.' }
                 readyReplicas: { type: integer, format: int32, minimum: 0, description: Pods that are ready. }
                 nodes:
-                  description: Where its pods were placed, each once.
+                  description: Where its pods were placed, each once; without those of a Deployment that have ended.
                   type: array
                   maxItems: 100
                   items: { type: string, maxLength: 253 }

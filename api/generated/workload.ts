@@ -50,7 +50,7 @@ export interface WorkloadStatus {
   selector?: string;
   /** Pods that are ready. */
   readyReplicas?: number;
-  /** Where its pods were placed, each once. */
+  /** Where its pods were placed, each once; without those of a Deployment that have ended. */
   nodes?: string[];
   /** The certified placement of each pod (agreement 1.1), at most the newest hundred. */
   decisions?: WorkloadDecision[];

@@ -58,6 +58,20 @@ it('shows the receipts of placements again that its status has, as after a chang
   expect(client.receiptsFor).not.toHaveBeenCalled();
 });
 
+it.each([
+  ['Deployment', ['Running']],
+  ['Job', ['Running', 'Failed', 'Succeeded']],
+] as const)('shows of a %s the placements of pods that are %j', async (kind, phases) => {
+  const object = sample('Workload');
+  object.spec.kind = kind;
+  const client = { getState: async () => ({}), policySet: () => aPolicySet({}) };
+  const none = { get: () => undefined, byIndex: () => [], whyUnread: () => undefined };
+  const pods = { byIndex: () => ['Running', 'Failed', 'Succeeded'].map((phase) => ({ status: { phase } })) };
+  const decisions = { of: (given: unknown[]) => given };
+  const sources = { client, namespaces: none, limitRanges: none, deployments: none, jobs: none, pods, decisions, goneJobs: new GoneJobs(), applied: new AppliedChildren(), now: () => 0 } as unknown as WorkloadSources;
+  expect((await gather(sources, object, () => undefined)).decisions).toEqual(phases.map((phase) => ({ status: { phase } })));
+});
+
 it('knows how its Job ended when that is gone, and takes no end of a former Workload of its name', async () => {
   const object = sample('Workload');
   object.spec.kind = 'Job';

@@ -11,6 +11,7 @@ import type { Refused } from '../ledger/refusalMemory.js';
 import type { Informer } from '../../kube/informer.js';
 import { KubeError } from '../../kube/kubeError.js';
 import { controllerOf, keyOf, type Deployment, type Job, type KubeObject, type Pod } from '../../kube/kubeObject.js';
+import { isOver } from '../scheduler/decide.js';
 import { endOf, isOwnedBy, type JobEnd } from './child.js';
 import { dataOf, hashOfTemplate } from './podTemplate.js';
 import { previewVerdict } from './previewVerdict.js';
@@ -132,6 +133,8 @@ export async function gather(
   const child = children.get(key);
   const set = client.policySet();
   const own = pods.byIndex(key);
+  // What a kubelet has evicted of a Deployment can stay for months.
+  const shown = object.spec.kind === 'Job' ? own : own.filter((pod) => !isOver(pod));
   return {
     object,
     registration: registrationOf(object),
@@ -144,7 +147,7 @@ export async function gather(
     contestedMs: object.spec.kind === 'Deployment' ? applied.contestedMs(object) : 0,
     end: object.spec.kind === 'Job' ? (child ? endOf(child as Job) : goneJobs.endOf(object)) : undefined,
     pods: own,
-    decisions: await decisions.of(own, object.status?.decisions ?? [], MAX_DECISIONS),
+    decisions: await decisions.of(shown, object.status?.decisions ?? [], MAX_DECISIONS),
     preview: previewVerdict(set, object, namespaces.get(namespace)?.metadata.labels ?? {}, limitRanges.byIndex(namespace), now()),
   };
 }
