@@ -16,7 +16,7 @@ export interface LoadResult {
   unanswered: number;
 }
 
-const NOBODY = /validators could not be asked|webhook has just started|failed calling webhook|too many verdicts|no quorum|not acknowledged|connection refused|Unavailable|timed? ?out|nobody|InternalError/i;
+const NOBODY = /validators could not be asked|webhook has just started|failed calling webhook|no quorum|not acknowledged|connection refused|Unavailable|timed? ?out|nobody|InternalError/i;
 const LABELS = { 'enc.metanode.io/data-classification': 'Restricted', 'enc.metanode.io/data-region': 'EU' };
 const ANNOTATIONS = { 'enc.metanode.io/agreements': 'payments-agreement' };
 const PODS = '/api/v1/namespaces/payments/pods';
