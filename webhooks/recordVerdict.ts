@@ -1,6 +1,6 @@
 // Hands a verdict to the validators, unless too many of its kind wait for a block: a tenant that asks without pause must not take the room of all others.
 import type { Backlog } from '../api/backlog.js';
-import type { Payloads } from '../chain/types.js';
+import { VERDICT_WINDOW_MS, type Payloads } from '../chain/types.js';
 import type { AdmissionRequest } from './admission/review.js';
 import type { CheckContext } from './checks/check.js';
 import { holdsNobodyUp } from './checks/enforcement.js';
@@ -11,8 +11,6 @@ export const BACKLOG_BYTES = 6 * 1024 * 1024;
 const ENVELOPE_BYTES = 1_024;
 /** Validators count transactions too, and take none that is larger. */
 const COUNTED_BYTES = { least: 2_560, most: 512 * 1024 };
-/** By then a chain that makes blocks has it, or would refuse it as stale. */
-const COUNTED_MS = 60_000;
 
 export class TooManyWait extends Error {
   override readonly name = 'TooManyWait';
@@ -40,7 +38,8 @@ export function recordVerdict(request: AdmissionRequest, payload: Payloads['admi
   const weight = request.user === context.operatorUser || holdsNobodyUp(request.namespace, context) ? 0 : weightOf(payload);
   const recorded = context.backlog.during(about, weight, async (waits) => {
     const submission = await context.client.submit('admission.verdict', payload);
-    waits(submission.finalised(COUNTED_MS));
+    // By then a chain that makes blocks has it, or would refuse it as stale.
+    waits(submission.finalised(VERDICT_WINDOW_MS));
     return submission.receiptId;
   });
   return recorded ?? Promise.reject(new TooManyWait(`too many verdicts about ${about} wait for a block`));

@@ -1,4 +1,5 @@
 // Transactions that wait for a block: deduplicated by id, limited in all and per sender, given out in turns, so that nobody's many keep others' few waiting.
+import { VERDICT_WINDOW_MS } from '../types.js';
 import { MEMPOOL_LIMITS, PERISHABLE_LIMITS, Room, type NoRoom } from './mempoolRoom.js';
 
 export interface Waiting {
@@ -33,8 +34,8 @@ export type AddOutcome = 'added' | 'known' | NoRoom;
 
 /** What each sender may add to a block before it is the next one's turn. */
 const TURN_BYTES = 4_096;
-/** Half of the time after which a verdict is stale: by turns alone, those of a namespace with many would wait beyond it. */
-const OVERDUE_MS = 30_000;
+/** By turns alone, the verdicts of a namespace with many would wait until they are stale. */
+const OVERDUE_MS = VERDICT_WINDOW_MS / 2;
 
 /** What waits of one sender, the oldest first. */
 interface Queue {
