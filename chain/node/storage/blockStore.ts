@@ -11,11 +11,12 @@ import { LogError, ReceiptLog } from '../../../receipts/log/receiptLog.js';
 import { EMPTY_HISTORY, historySteps, type HistoryRecord, type HistoryStep } from '../../../receipts/history.js';
 import { leafHashOfText } from '../../../receipts/merkle/treeHash.js';
 import { predicateIn } from '../../../receipts/predicateIn.js';
-import type { BlockHeader, Certificate, Statement } from '../../../receipts/types.js';
+import type { BlockHeader, Certificate, ReceiptObject, Statement } from '../../../receipts/types.js';
 import type { FinalisedBlock, TransactionResult } from '../../types.js';
 import { NodeError } from '../nodeError.js';
 import type { SnapshotManifest, StateRecord } from '../snapshot/manifest.js';
 import { LogTables } from './logTables.js';
+import { putLast } from './putLast.js';
 import { keyOfText, textOfKey } from './storeKeys.js';
 import { corruptStore, markOpened, markOpening, mustHaveAccess, mustHaveRoom, refuseDamagedStore } from './storeProbe.js';
 
@@ -315,22 +316,31 @@ export class BlockStore {
     // An export that was killed has left its read open, and no page is used again until that is seen.
     if (header.height % READERS_CHECKED_EVERY === 0) this.#root.readerCheck();
     await this.#write(() => {
-      void this.#headers.put(header.height, { header, certificate });
-      void this.#transactions.put(header.height, transactions);
+      putLast(this.#headers, header.height, { header, certificate });
+      putLast(this.#transactions, header.height, transactions);
       for (const [key, value] of state) void (value === undefined ? this.#state.remove(keyOfText(key)) : this.#state.put(keyOfText(key), value));
-      for (const { scope, index, after } of history) void this.#history.put([keyOfText(scope), header.height, index], [first + index, after.count, after.head]);
+      this.#indexHistory(history, header.height, first);
       this.log.append(statements.map((text) => Buffer.from(text)), known?.leaves);
-      facts.forEach(({ receiptId, object }, index) => {
-        void this.#places.put(receiptId, [header.height, index]);
-        if (!object) return;
-        const [kind, namespace, name] = [object.kind, object.namespace ?? '', object.name].map(keyOfText) as [string, string, string];
-        void this.#objects.put(['kind', kind, header.height, index], receiptId);
-        void this.#objects.put(['object', kind, namespace, name, header.height, index], receiptId);
-      });
+      this.#indexReceipts(facts, header.height);
       void this.#meta.put('head', header.height);
       if (votes !== undefined) void this.#meta.put('votes', votes);
     });
     this.#latest = block;
+  }
+
+  /** `first` = place in the log of the block's first receipt. */
+  #indexHistory(steps: readonly HistoryStep[], height: number, first: number): void {
+    for (const { scope, index, after } of steps) void this.#history.put([keyOfText(scope), height, index], [first + index, after.count, after.head]);
+  }
+
+  #indexReceipts(receipts: readonly { receiptId: string; object?: TransactionResult['object'] | ReceiptObject }[], height: number): void {
+    for (const [index, { receiptId, object }] of receipts.entries()) {
+      void this.#places.put(receiptId, [height, index]);
+      if (!object) continue;
+      const kind = keyOfText(object.kind);
+      void this.#objects.put(['kind', kind, height, index], receiptId);
+      void this.#objects.put(['object', kind, keyOfText(object.namespace ?? ''), keyOfText(object.name), height, index], receiptId);
+    }
   }
 
   /** Drops the bodies and receipts of at most `limit` of the oldest blocks, up to `last`; headers, certificates, the log's hashes and all indices stay. False when there was none. */

@@ -2,6 +2,7 @@
 import type { Database } from 'lmdb';
 import { fromUtf8 } from '../../../crypto/encoding.js';
 import type { LogStorage } from '../../../receipts/log/logStorage.js';
+import { putLast } from './putLast.js';
 
 /** Writes belong inside a transaction of the store. */
 export class LogTables implements LogStorage {
@@ -20,7 +21,7 @@ export class LogTables implements LogStorage {
     return this.entries.get(index);
   }
   writeEntry(index: number, entry: Uint8Array): void {
-    void this.entries.put(index, entry);
+    putLast(this.entries, index, entry);
   }
 
   removeEntries(start: number, end: number): void {
