@@ -81,11 +81,13 @@ export function historySteps(
   before: (scope: string) => HistoryRecord,
 ): HistoryStep[] {
   const grown = new Map<string, HistoryRecord>();
-  return receipts.flatMap(({ predicate, leafHash }, index) =>
-    scopesOf(predicate).map((scope) => {
+  const steps: HistoryStep[] = [];
+  for (const [index, { predicate, leafHash }] of receipts.entries()) {
+    for (const scope of scopesOf(predicate)) {
       const after = extendHistory(grown.get(scope) ?? before(scope), leafHash);
       grown.set(scope, after);
-      return { scope, index, after };
-    }),
-  );
+      steps.push({ scope, index, after });
+    }
+  }
+  return steps;
 }

@@ -212,13 +212,15 @@ function readTransactions(reader: StateReader, input: BlockInput): ReadTransacti
   const { genesis, height, isKnown = knownIn(reader), transactionReader = new TransactionReader() } = input;
   const inBlock = new Set<string>();
   const context = { reader, chainId: genesis.chainId, height, isKnown: (id: string) => inBlock.has(id) || isKnown(id) };
-  return input.transactions.map((raw, index) => {
+  const all: ReadTransaction[] = [];
+  for (const [index, raw] of input.transactions.entries()) {
     const read = transactionReader.read(raw);
     const fault = read instanceof LedgerError ? read : invalidity(read, context);
     if (fault) throw new LedgerError(fault.code, `transactions[${index}]: ${fault.message}`, `transactions[${index}]`, { cause: fault });
     inBlock.add((read as ReadTransaction).id);
-    return read as ReadTransaction;
-  });
+    all.push(read as ReadTransaction);
+  }
+  return all;
 }
 
 /** `stored` = what every validator keeps of the operation. */

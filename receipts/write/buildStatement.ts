@@ -83,8 +83,7 @@ function subjectName({ object, operationId }: { object?: ReceiptObject; operatio
 
 /** At most `maxBytes` of UTF-8, cut between characters; a cut text ends in an ellipsis. Half surrogate pairs become U+FFFD. */
 export function cutText(text: string, maxBytes: number): string {
-  // No text has more than three bytes for each of its characters.
-  if (3 * text.length <= maxBytes && isWellFormed(text)) return text;
+  if (Buffer.byteLength(text) <= maxBytes && isWellFormed(text)) return text;
   const bytes = utf8(text);
   if (bytes.length <= maxBytes) return fromUtf8(bytes);
   const ellipsis = '…';
