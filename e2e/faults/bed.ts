@@ -13,6 +13,7 @@ import { makeAuthority, makeServing, SERVING_DAYS, type PemPair } from '../../we
 import { providerContext } from '../cluster/config.js';
 import { defaultNodes } from '../cluster/defaultNodes.js';
 import { localLayout } from '../cluster/local/layout.js';
+import { writeBundledPrograms } from '../cluster/images/bundle.js';
 import { LocalProvider } from '../cluster/local/localProvider.js';
 import { Programs } from '../cluster/processes/programs.js';
 import type { Cluster } from '../cluster/provider.js';
@@ -29,6 +30,8 @@ import { SmallDisk } from './smallDisk.js';
 
 export const VALIDATORS = 4;
 const CHAIN_ID = 'faults';
+/** Folder of the programs, which run as they do in the chart's pods (ADR 26). */
+const BUNDLED = 'programs';
 const PORT_OFFSET = 7_000;
 const REPLICA_PORTS = 21_600 + PORT_OFFSET;
 /** Of the first relay. */
@@ -71,7 +74,7 @@ export class Bed {
     private readonly log: (text: string) => void,
   ) {
     const layout = layoutOf({ stateDir, validators: VALIDATORS, portOffset: PORT_OFFSET });
-    this.layout = { ...layout, endpoints: layout.endpoints.map((endpoint, index) => `http://${this.#hostOf(index)}:${new URL(endpoint).port}`) };
+    this.layout = { ...layout, program: (relative) => path.join(stateDir, BUNDLED, relative), endpoints: layout.endpoints.map((endpoint, index) => `http://${this.#hostOf(index)}:${new URL(endpoint).port}`) };
     this.#provider = new LocalProvider(providerContext({ stateDir: this.layout.clusterDir }));
     this.disk = new SmallDisk(homeFiles(this.home(ON_SMALL_DISK)).data);
   }
@@ -89,6 +92,7 @@ export class Bed {
   /** Keys, genesis and homes; returns milliseconds from the first validator's start to the first certified block at all. */
   async startChain(): Promise<number> {
     mkdirSync(this.stateDir, { recursive: true });
+    await writeBundledPrograms(path.join(this.layout.checkout, 'dist'), path.join(this.stateDir, BUNDLED));
     await this.network?.up(this.stateDir);
     const { ports, mainnetDir } = this.layout;
     const flags = ['--data-dir', mainnetDir, '--chain-id', CHAIN_ID, '--validator-set-size', String(VALIDATORS), '--api-port', String(ports.api), '--metrics-port', String(ports.metrics)];

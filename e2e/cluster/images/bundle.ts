@@ -1,4 +1,5 @@
 // The programs of the chart's pods, each from a few files instead of up to a thousand: they start sooner and hold less memory (ADR 26).
+import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { rolldown } from 'rolldown';
 
@@ -28,5 +29,13 @@ export async function bundlePrograms(dist: string): Promise<Map<string, string>>
     return new Map(output.flatMap((file) => (file.type === 'chunk' ? [[file.fileName, file.code]] : [])));
   } finally {
     await bundle.close();
+  }
+}
+
+/** Writes them under those names. They find node_modules and package.json in a folder above `into`. */
+export async function writeBundledPrograms(dist: string, into: string): Promise<void> {
+  for (const [name, code] of await bundlePrograms(dist)) {
+    mkdirSync(path.dirname(path.join(into, name)), { recursive: true });
+    writeFileSync(path.join(into, name), code);
   }
 }
