@@ -2,7 +2,7 @@
 SHELL := /bin/bash
 .SHELLFLAGS := -euo pipefail -c
 .DEFAULT_GOAL := help
-.PHONY: help up down story resolver test test-unit test-ledger test-integration test-e2e lint verify generate sim model bench bench-consensus bench-consensus-growth bench-ledger bench-admission bench-policy bench-scan bench-scheduling bench-receipts bench-faults bench-idle soak clean build image e2e lint-chart audit fuzz
+.PHONY: help up down story resolver test test-unit test-ledger test-integration test-e2e test-image lint verify generate sim model bench bench-consensus bench-consensus-growth bench-ledger bench-admission bench-policy bench-scan bench-scheduling bench-receipts bench-faults bench-idle soak clean build image e2e lint-chart audit fuzz
 
 INSTALLED := node_modules/.package-lock.json
 VALIDATORS ?= 4
@@ -50,6 +50,9 @@ test-e2e: build ## the story and its faults, asserted on a whole cluster
 
 image: build ## make the image of the mainnet programs as an archive: make image OUT=mainnet.tar
 	@node dist/e2e/cluster/main.js image --out $(OUT)
+
+test-image: build ## build the image twice, by the Dockerfile and by make image, and run a validator in it; as root (BASE=docker.io/library/node:24-bookworm-slim where a registry is reachable)
+	npx vitest run --project image
 
 e2e: build ## the mainnet on real nodes: kind, the chart, and its cases (CLUSTER=local: on this machine without kind; existing: in your cluster; IP_FAMILY=ipv6)
 	CLUSTER=$${CLUSTER:-kind} npx vitest run --project mainnet

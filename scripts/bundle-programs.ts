@@ -1,4 +1,4 @@
-// For the Dockerfile: puts the bundled programs in the place of the compiled ones. `make image` does the same without touching dist/.
+// Writes the bundled programs into a folder, to read what a stack trace from a pod names (ADR 26).
 import path from 'node:path';
 import { writeBundledPrograms } from '../e2e/cluster/images/bundle.js';
 

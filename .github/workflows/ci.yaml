@@ -30,3 +30,4 @@ jobs:
         with: { go-version: '1.26' }
       # The runner's Docker and kind's published node image; its own CNI enforces NetworkPolicies.
       - run: make e2e
+      - run: sudo --preserve-env env "PATH=$PATH" make test-image BASE=docker.io/library/node:24-bookworm-slim

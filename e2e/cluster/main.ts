@@ -10,7 +10,6 @@ import { providerContext, readClusterConfig } from './config.js';
 import { ensureImages } from './images/ensureImages.js';
 import { loadImage } from './images/loadImage.js';
 import { MAINNET_IMAGE, mainnetImage } from './images/mainnetImage.js';
-import { imageSbom } from './images/sbom.js';
 import { readNodesFile } from './nodesFile.js';
 import type { ProviderContext } from './provider.js';
 
@@ -74,7 +73,7 @@ function commands(): Command {
     .option('--reference <name:tag>', 'what the image is called', MAINNET_IMAGE)
     .option('--no-native', 'without blst and libsodium')
     .action(async ({ out, reference, native }: { out: string; reference: string; native: boolean }) => {
-      const archive = await mainnetImage({ reference, native, sbom: await imageSbom() });
+      const archive = await mainnetImage({ reference, native });
       writeFileSync(out, archive);
       console.log(`${reference}: ${out}, ${Math.round(archive.length / 1e6)} MB, sha256 ${createHash('sha256').update(archive).digest('hex')}`);
     });

@@ -8,7 +8,6 @@ import { chooseProvider } from '../cluster/chooseProvider.js';
 import { realNodesOnly } from '../cluster/defaultNodes.js';
 import { loadImage } from '../cluster/images/loadImage.js';
 import { mainnetImage } from '../cluster/images/mainnetImage.js';
-import { imageSbom } from '../cluster/images/sbom.js';
 import type { Cluster } from '../cluster/provider.js';
 import { checkout, layoutOf, type Layout } from '../stack/layout.js';
 import { getJson, kubectlFor, must, type Kubectl } from '../stack/kubectl.js';
@@ -89,7 +88,7 @@ export async function untilFirstBlock({ layout, kubectl }: Pick<RunningMainnet, 
 async function loadProgram(cluster: Cluster, { repository, tag }: typeof PRESENT_IMAGE, root?: string): Promise<void> {
   const file = path.join(mainnetStateDir, `image-${tag}.tar`);
   mkdirSync(mainnetStateDir, { recursive: true });
-  writeFileSync(file, await mainnetImage({ reference: `${repository}:${tag}`, sbom: await imageSbom(root), root }));
+  writeFileSync(file, await mainnetImage({ reference: `${repository}:${tag}`, root }));
   await loadImage(cluster, file);
   rmSync(file);
 }

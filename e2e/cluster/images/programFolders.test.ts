@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect, it } from 'vitest';
 import { checkout } from '../../stack/layout.js';
-import { PROGRAM_FOLDERS } from './mainnetImage.js';
+import { PROGRAM_FOLDERS } from './appFiles.js';
 
 const isInside = (file: string) => PROGRAM_FOLDERS.some((folder) => file.startsWith(`${folder}/`));
 const isLeftOut = (file: string) => /\.test\.ts$|(?:^|\/)testing\//.test(file);

@@ -72,7 +72,8 @@ async function installHostPackages({ log }: BuildContext): Promise<void> {
   if (lacking.length > 0) await aptInstall(HOST_PACKAGES, log);
 }
 
-async function ensureRootFileSystem({ cacheDir, log }: BuildContext): Promise<string> {
+/** A tar of Debian, in the cache. Needs mmdebstrap. */
+export async function ensureRootFileSystem({ cacheDir, log }: Pick<BuildContext, 'cacheDir' | 'log'>): Promise<string> {
   const file = path.join(cacheDir, `kind-rootfs-${contentKey([SUITE, ...PACKAGES, process.arch])}.tar`);
   if (existsSync(file)) return file;
   const began = Date.now();
