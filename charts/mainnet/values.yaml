@@ -267,6 +267,7 @@ networkPolicies:
 monitoring:
   # Needs the Prometheus operator's resources. Both need the labels that your Prometheus selects by, or it passes them over
   # without a word: with kube-prometheus-stack, { release: <the name of its release> }.
+  # serviceMonitor makes a PodMonitor, for no Service of the chart has the ports for metrics.
   serviceMonitor: { enabled: false, labels: {}, interval: 15s }
   rules: { enabled: false, labels: {}, runbooks: https://enc.metanode.io/docs/operations/runbooks }
   # A ConfigMap with a dashboard, for Grafana's sidecar.
