@@ -9,6 +9,7 @@ import { canonicalJson, sha256OfJson } from '../../../crypto/canonicalJson.js';
 import { headerHash } from '../../../receipts/headerHash.js';
 import { MerkleFrontier } from '../../../receipts/merkle/merkleFrontier.js';
 import { leafHashOfText, merkleRoot } from '../../../receipts/merkle/treeHash.js';
+import { LEDGER_ACTOR } from '../../../chain/ledger/systemEvent.js';
 import { encodeLog } from '../../../chain/node/storage/logFrames.js';
 import { testCertificate, testHeader, testValidators } from '../../../receipts/testing/testValidators.js';
 import type { BlockHeader } from '../../../receipts/types.js';
@@ -24,25 +25,29 @@ let directory: string;
 let homes: string[];
 
 const body = (height: number) => ({ chainId: CHAIN, operationId: `op-${height}`, payload: { podUid: `uid-${height}` }, type: 'placement.request' });
+const verdictBody = (height: number) => ({ ...body(height), type: 'admission.verdict' });
 const idAt = (height: number) => sha256OfJson(body(height));
 const uid = (height: number) => `uid-${height}`;
 
 function statementsOf(height: number): string[] {
   const object = { kind: 'Pod', name: `pod-${height}`, namespace: 'shop', uid: uid(height) };
-  const predicate = (rest: object) => canonicalJson({ predicate: { blockHeight: height, object, ...rest } });
+  const predicate = (rest: object) => canonicalJson({ predicate: { actor: 'a'.repeat(64), blockHeight: height, object, ...rest } });
   return [
     predicate({ receiptId: idAt(height), operationType: 'placement.request', outcome: 'applied', code: 'Placed', details: { node: 'eu-1' } }),
-    predicate({ receiptId: `${idAt(height)}-verdict`, operationType: 'admission.verdict', outcome: 'allowed', code: 'Admitted' }),
+    predicate({ receiptId: sha256OfJson(verdictBody(height)), operationType: 'admission.verdict', outcome: 'allowed', code: 'Admitted' }),
+    predicate({ receiptId: `event-${height}`, actor: LEDGER_ACTOR, operationType: 'stake.release', outcome: 'applied', code: 'Released' }),
   ];
 }
 
 interface Damage {
   header?: (header: BlockHeader) => BlockHeader;
+  /** In the place of block 3's; its header is made to fit. */
+  receipts?: string[];
   signers?: number[];
   votes?: object[];
 }
 
-async function write(home: string, { header: change = (header) => header, signers = [0, 1, 2], votes = [] }: Damage = {}): Promise<void> {
+async function write(home: string, { header: change = (header) => header, receipts = statementsOf(3), signers = [0, 1, 2], votes = [] }: Damage = {}): Promise<void> {
   mkdirSync(path.join(home, 'data', 'blocks'), { recursive: true });
   const root = open({ path: path.join(home, 'data', 'blocks'), maxDbs: 12 });
   const table = (name: string, encoding: 'json' | 'binary') => root.openDB<unknown, number | string>({ name, encoding });
@@ -51,8 +56,8 @@ async function write(home: string, { header: change = (header) => header, signer
   let last = testHeader(set, { chainId: CHAIN, height: 0 });
   await headers.put(0, { header: last, certificate: null });
   for (let height = 1; height <= BLOCKS; height++) {
-    const raw = [canonicalJson({ body: body(height), signature: '00' })];
-    for (const statement of statementsOf(height)) {
+    const raw = [body(height), verdictBody(height)].map((one) => canonicalJson({ body: one, signature: '00' }));
+    for (const statement of height === 3 ? receipts : statementsOf(height)) {
       await entries.put(log.size, Buffer.from(statement));
       log.append(leafHashOfText(statement));
     }
@@ -100,6 +105,19 @@ describe('the checker', () => {
     homes[1] = path.join(directory, 'damaged');
     await write(homes[1], damage);
     expect(await failing()).toContainEqual(expect.stringMatching(message));
+  });
+
+  const [placed, verdict, event] = statementsOf(3) as [string, string, string];
+  it.each<[string, string[], RegExp]>([
+    ['a receipt twice in a block', [placed, verdict, event, placed], /is in the log twice, first at height 3/],
+    ['a receipt of an earlier block again', [placed, verdict, statementsOf(1)[2]!], /receipt event-1 is in the log twice, first at height 1/],
+    ['receipts in the place of each other', [verdict, placed, event], /transaction 0 .* has no receipt at its place/],
+    ['a transaction without a receipt, though another validator has it', [placed], /transaction 1 .* has no receipt at its place/],
+    ['a second receipt of a transaction under another id', [placed, verdict, placed.replace(idAt(3), 'other')], /receipt other is neither a transaction's nor the ledger's own/],
+  ])('finds %s', async (_, receipts, message) => {
+    homes[1] = path.join(directory, 'damaged');
+    await write(homes[1], { receipts });
+    expect((await failing()).filter((one) => one.startsWith('validator 1'))).toEqual([expect.stringMatching(message)]);
   });
 
   it('finds a signature that is not that of its signers', async () => {

@@ -2,6 +2,7 @@
 import type { Claims } from './claims.js';
 import { verifyAll, type ValidatorSet } from './certificates.js';
 import { blockHash, GrowingTree, leaf, sha256, treeRoot, canonical, type Certificate } from './format.js';
+import { OneReceiptEach } from './receipts.js';
 import { openChain, votesOf, type StoredBlock, type StoredChain, type Vote } from './stored.js';
 
 interface Finding {
@@ -21,6 +22,7 @@ export interface Genesis {
 }
 interface Predicate {
   receiptId: string;
+  actor: string;
   operationType: string;
   outcome: string;
   code: string;
@@ -37,9 +39,7 @@ class Derived {
   /** uid → nodes that were decided. */
   readonly placed = new Map<string, Set<string>>();
 
-  take(statement: string): void {
-    const { predicate } = JSON.parse(statement) as { predicate: Predicate };
-    const { receiptId, operationType, object, details, outcome, code } = predicate;
+  take({ receiptId, operationType, object, details, outcome, code }: Predicate): void {
     this.receipts.add(receiptId);
     if (object?.uid === undefined) return;
     if (operationType === 'admission.verdict' && outcome === 'allowed' && ADMITTED.has(code)) this.admitted.add(object.uid);
@@ -54,6 +54,7 @@ class Derived {
 function follow(chain: StoredChain, { chainId, validatorSet }: Genesis, derived: Derived): { hashes: string[]; certificates: Certificate[] } {
   const set = sha256(canonical(validatorSet)).toString('hex');
   const log = new GrowingTree();
+  const once = new OneReceiptEach();
   const hashes = [blockHash(chain.genesisHeader)];
   const certificates: Certificate[] = [];
   const must = (height: number, rule: string, holds: boolean) => {
@@ -67,13 +68,11 @@ function follow(chain: StoredChain, { chainId, validatorSet }: Genesis, derived:
     must(height, 'the certificate names it', certificate.blockHash === hash);
     must(height, 'is signed by the genesis set', header.validatorsHash === set && header.nextValidatorsHash === set);
     must(height, 'its transactions are those of the header', Buffer.from(treeRoot(transactions.map(leaf))).toString('hex') === header.transactionsRoot);
-    for (const statement of statements) {
-      log.add(leaf(statement));
-      derived.take(statement);
-    }
+    for (const statement of statements) log.add(leaf(statement));
     must(height, 'its receipts lead to the log root', log.size === header.logSize && log.root() === header.logRoot);
-    const ids = transactions.map((raw) => sha256(canonical((JSON.parse(raw) as { body: unknown }).body)).toString('hex'));
-    must(height, 'each transaction has a receipt of its id', ids.every((id) => derived.receipts.has(id)));
+    const receipts = statements.map((statement) => (JSON.parse(statement) as { predicate: Predicate }).predicate);
+    for (const receipt of receipts) derived.take(receipt);
+    once.take(height, transactions, receipts);
     hashes.push(hash);
     certificates.push(certificate);
   }
@@ -107,7 +106,7 @@ export async function check(homes: readonly string[], genesis: Genesis, claims: 
   const chains: { hashes: string[]; certificates: Certificate[] }[] = [];
   for (const [index, home] of homes.entries()) {
     const stored = openChain(home);
-    attempt(`validator ${index}: every block follows, and its transactions and receipts lead to its roots`, () => {
+    attempt(`validator ${index}: every block follows, its transactions and receipts lead to its roots, and each transaction has exactly one receipt`, () => {
       chains.push(follow(stored, genesis, derived));
       return `${stored.top} blocks, ${stored.block(stored.top).header.logSize} receipts`;
     });
