@@ -6,11 +6,13 @@ import { open } from 'lmdb';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { toHex } from '../../../crypto/encoding.js';
 import { canonicalJson, sha256OfJson } from '../../../crypto/canonicalJson.js';
+import { SparseMerkleTree } from '../../../crypto/sparseMerkleTree.js';
 import { headerHash } from '../../../receipts/headerHash.js';
 import { MerkleFrontier } from '../../../receipts/merkle/merkleFrontier.js';
 import { leafHashOfText, merkleRoot } from '../../../receipts/merkle/treeHash.js';
 import { LEDGER_ACTOR } from '../../../chain/ledger/systemEvent.js';
 import { encodeLog } from '../../../chain/node/storage/logFrames.js';
+import { keyOfText } from '../../../chain/node/storage/storeKeys.js';
 import { testCertificate, testHeader, testValidators } from '../../../receipts/testing/testValidators.js';
 import type { BlockHeader } from '../../../receipts/types.js';
 import { check, type Genesis } from './check.js';
@@ -39,7 +41,16 @@ function statementsOf(height: number): string[] {
   ];
 }
 
+const STATE: Record<string, string> = {
+  'account/a': canonicalJson({ balance: 60, stake: 30 }),
+  supply: canonicalJson({ total: 125, escrow: 7, pools: { rewards: 20, insurance: 5 }, burned: 3 }),
+  [`name/\0\x01\x05A/é/${'long'.repeat(20)}`]: '"a key that the store escapes"',
+};
+const rootOf = (state: Record<string, string>) => SparseMerkleTree.fromEntries(Object.entries(state)).rootHex;
+
 interface Damage {
+  /** What is stored; the headers keep their root. */
+  state?: Record<string, string>;
   header?: (header: BlockHeader) => BlockHeader;
   /** In the place of block 3's; its header is made to fit. */
   receipts?: string[];
@@ -47,13 +58,15 @@ interface Damage {
   votes?: object[];
 }
 
-async function write(home: string, { header: change = (header) => header, receipts = statementsOf(3), signers = [0, 1, 2], votes = [] }: Damage = {}): Promise<void> {
+async function write(home: string, { header: change = (header) => header, receipts = statementsOf(3), state = STATE, signers = [0, 1, 2], votes = [] }: Damage = {}): Promise<void> {
   mkdirSync(path.join(home, 'data', 'blocks'), { recursive: true });
   const root = open({ path: path.join(home, 'data', 'blocks'), maxDbs: 12 });
-  const table = (name: string, encoding: 'json' | 'binary') => root.openDB<unknown, number | string>({ name, encoding });
+  const table = (name: string, encoding: 'json' | 'binary' | 'string') => root.openDB<unknown, number | string>({ name, encoding });
   const [headers, transactions, entries, meta] = [table('headers', 'json'), table('transactions', 'json'), table('entries', 'binary'), table('meta', 'json')];
+  const records = table('state', 'string');
+  for (const [key, value] of Object.entries(state)) await records.put(keyOfText(key), value);
   const log = MerkleFrontier.empty();
-  let last = testHeader(set, { chainId: CHAIN, height: 0 });
+  let last = testHeader(set, { chainId: CHAIN, height: 0, stateRoot: rootOf(STATE) });
   await headers.put(0, { header: last, certificate: null });
   for (let height = 1; height <= BLOCKS; height++) {
     const raw = [body(height), verdictBody(height)].map((one) => canonicalJson({ body: one, signature: '00' }));
@@ -118,6 +131,17 @@ describe('the checker', () => {
     homes[1] = path.join(directory, 'damaged');
     await write(homes[1], { receipts });
     expect((await failing()).filter((one) => one.startsWith('validator 1'))).toEqual([expect.stringMatching(message)]);
+  });
+
+  it.each<[string, Record<string, string>]>([
+    ['a record that was changed', { ...STATE, 'account/a': canonicalJson({ balance: 30, stake: 60 }) }],
+    ['a record too many', { ...STATE, more: '1' }],
+    ['a record too few', Object.fromEntries(Object.entries(STATE).slice(0, -1))],
+  ])('finds %s in the state', async (_, state) => {
+    homes[1] = path.join(directory, 'damaged');
+    await write(homes[1], { state });
+    expect(await failing()).toEqual([expect.stringMatching(/^validator 1: its state leads to the root.*: height 4: \d records lead to/)]);
+    expect((await check(homes, genesis, claims, [])).stateRoots).toEqual([rootOf(STATE), null]);
   });
 
   it('finds a signature that is not that of its signers', async () => {

@@ -1,8 +1,9 @@
-// Re-derives from validators' own files what they promised: one block at each height, certified; nothing acknowledged lost; no pod bound without a certified placement; no vote contradicted.
+// Re-derives from validators' own files what they promised: one block at each height, certified; a state that leads to its root; nothing acknowledged lost; no pod bound without a certified placement; no vote contradicted.
 import type { Claims } from './claims.js';
 import { verifyAll, type ValidatorSet } from './certificates.js';
 import { blockHash, GrowingTree, leaf, sha256, treeRoot, canonical, type Certificate } from './format.js';
 import { OneReceiptEach } from './receipts.js';
+import { stateRoot } from './stateRoot.js';
 import { openChain, votesOf, type StoredBlock, type StoredChain, type Vote } from './stored.js';
 
 interface Finding {
@@ -15,6 +16,8 @@ export interface Checked {
   /** Acknowledged verdicts, receipts and pods that no block has. */
   lost: number;
   heights: number;
+  /** By validator: the root of its stored state, null where that is not its last header's. */
+  stateRoots: (string | null)[];
 }
 export interface Genesis {
   chainId: string;
@@ -104,11 +107,20 @@ export async function check(homes: readonly string[], genesis: Genesis, claims: 
   };
   const derived = new Derived();
   const chains: { hashes: string[]; certificates: Certificate[] }[] = [];
+  const stateRoots = homes.map((): string | null => null);
   for (const [index, home] of homes.entries()) {
     const stored = openChain(home);
     attempt(`validator ${index}: every block follows, its transactions and receipts lead to its roots, and each transaction has exactly one receipt`, () => {
       chains.push(follow(stored, genesis, derived));
       return `${stored.top} blocks, ${stored.block(stored.top).header.logSize} receipts`;
+    });
+    attempt(`validator ${index}: its state leads to the root of its last header`, () => {
+      const records = stored.state();
+      const root = stateRoot(records);
+      const { header } = stored.block(stored.top);
+      if (root !== header.stateRoot) throw new Error(`height ${stored.top}: ${records.length} records lead to ${root}, the header says ${header.stateRoot}`);
+      stateRoots[index] = root;
+      return `${records.length} records, ${root}`;
     });
     await stored.close();
   }
@@ -141,5 +153,5 @@ export async function check(homes: readonly string[], genesis: Genesis, claims: 
   const uncertified = claims.bound.filter(({ uid, node }) => !derived.placed.get(uid)?.has(node));
   const detail = uncertified.length === 0 ? `${claims.bound.length} pods bound` : uncertified.slice(0, 5).map(({ name, node }) => `${name} on ${node}`).join(', ');
   findings.push({ what: 'no pod is bound without a certified placement', holds: uncertified.length === 0, detail });
-  return { findings, lost: lost.length, heights };
+  return { findings, lost: lost.length, heights, stateRoots };
 }

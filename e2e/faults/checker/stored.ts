@@ -1,4 +1,4 @@
-// Reads one validator's files as they lie on the disk: blocks and receipts from its LMDB tables, votes from the frames of its log. Imports nothing of the project.
+// Reads one validator's files as they lie on the disk: blocks, receipts and state from its LMDB tables, votes from the frames of its log. Imports nothing of the project.
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { crc32 } from 'node:zlib';
@@ -16,14 +16,20 @@ export interface StoredChain {
   top: number;
   genesisHeader: Header;
   block(height: number): StoredBlock;
+  /** Every record, as it is after block `top`. */
+  state(): [key: string, value: string][];
   close(): Promise<void>;
 }
+
+/** In the table, a key's characters 0 to 5 are written as character 5 and the one that is 0x40 higher. */
+const unescaped = (key: string): string => key.split('\x05').map((part, at) => (at === 0 ? part : String.fromCharCode(part.charCodeAt(0) - 0x40) + part.slice(1))).join('');
 
 export function openChain(home: string): StoredChain {
   const root = open({ path: path.join(home, 'data', 'blocks'), maxDbs: 12, readOnly: true });
   const headers = root.openDB<{ header: Header; certificate: Certificate }, number>({ name: 'headers', encoding: 'json' });
   const transactions = root.openDB<string[], number>({ name: 'transactions', encoding: 'json' });
   const entries = root.openDB<Buffer, number>({ name: 'entries', encoding: 'binary' });
+  const state = root.openDB<string, string>({ name: 'state', encoding: 'string' });
   const meta = root.openDB<number, string>({ name: 'meta', encoding: 'json' });
   const header = (height: number) => {
     const found = headers.get(height);
@@ -40,6 +46,7 @@ export function openChain(home: string): StoredChain {
       for (let at = first; at < found.header.logSize; at++) statements.push(entries.get(at)!.toString('utf8'));
       return { ...found, transactions: transactions.get(height) ?? [], statements };
     },
+    state: () => Array.from(state.getRange(), ({ key, value }) => [unescaped(key), value]),
     close: () => root.close(),
   };
 }
