@@ -22,7 +22,7 @@ const CHAIN = 'checked';
 const BLOCKS = 4;
 const validators = testValidators(4);
 const { set } = validators;
-const genesis: Genesis = { chainId: CHAIN, validatorSet: set };
+const genesis: Genesis = { chainId: CHAIN, validatorSet: set, accounts: [{ balance: 80, stake: 20 }], economy: { rewardPool: 20, insuranceFund: 5 } };
 let directory: string;
 let homes: string[];
 
@@ -142,6 +142,13 @@ describe('the checker', () => {
     await write(homes[1], { state });
     expect(await failing()).toEqual([expect.stringMatching(/^validator 1: its state leads to the root.*: height 4: \d records lead to/)]);
     expect((await check(homes, genesis, claims, [])).stateRoots).toEqual([rootOf(STATE), null]);
+  });
+
+  it('finds money that was made, though all have certified the state', async () => {
+    const state = { ...STATE, 'account/b': canonicalJson({ balance: 1, stake: 0 }) };
+    homes = [path.join(directory, 'damaged')];
+    await write(homes[0]!, { state, header: (header) => ({ ...header, stateRoot: rootOf(state) }) });
+    expect(await failing()).toEqual([expect.stringMatching(/^validator 0: the money.*: 123 µBPI held and 3 burned, of 125/)]);
   });
 
   it('finds a signature that is not that of its signers', async () => {

@@ -1,7 +1,8 @@
-// Re-derives from validators' own files what they promised: one block at each height, certified; a state that leads to its root; nothing acknowledged lost; no pod bound without a certified placement; no vote contradicted.
+// Re-derives from validators' own files what they promised: one block at each height, certified; a state that leads to its root and holds the genesis' money; nothing acknowledged lost; no pod bound without a certified placement; no vote contradicted.
 import type { Claims } from './claims.js';
 import { verifyAll, type ValidatorSet } from './certificates.js';
 import { blockHash, GrowingTree, leaf, sha256, treeRoot, canonical, type Certificate } from './format.js';
+import { conserved, type GenesisMoney } from './money.js';
 import { OneReceiptEach } from './receipts.js';
 import { stateRoot } from './stateRoot.js';
 import { openChain, votesOf, type StoredBlock, type StoredChain, type Vote } from './stored.js';
@@ -19,7 +20,7 @@ export interface Checked {
   /** By validator: the root of its stored state, null where that is not its last header's. */
   stateRoots: (string | null)[];
 }
-export interface Genesis {
+export interface Genesis extends GenesisMoney {
   chainId: string;
   validatorSet: ValidatorSet;
 }
@@ -122,6 +123,8 @@ export async function check(homes: readonly string[], genesis: Genesis, claims: 
       stateRoots[index] = root;
       return `${records.length} records, ${root}`;
     });
+    // Sums of a state that nobody certified say nothing.
+    if (stateRoots[index] !== null) attempt(`validator ${index}: the money in that state is the genesis' less what was burned`, () => conserved(genesis, stored.state()));
     await stored.close();
   }
   const heights = Math.max(0, ...chains.map(({ hashes }) => hashes.length - 1));
