@@ -8,6 +8,7 @@ import { Bed, VALIDATORS } from './bed.js';
 import type { Checked } from './checker/check.js';
 import { installFakeTime } from './kinds/outside.js';
 import { Network } from './network.js';
+import { replay } from './replay.js';
 import { report } from './report.js';
 import { run } from './run.js';
 
@@ -47,7 +48,10 @@ try {
   const result = await run(bed, { seconds, settle: settle === 'yes', seed, log });
   await bed.stopPrograms();
   log('programs are stopped; checking what they left');
-  process.exitCode = report(result, independently(bed, result.claims, result.damaged)) ? 0 : 1;
+  const checked = independently(bed, result.claims, result.damaged);
+  log('executing the chain again from genesis');
+  const homes = Array.from({ length: VALIDATORS }, (_, index) => bed.home(index));
+  process.exitCode = report(result, checked, replay(homes, checked.stateRoots, result.damaged)) ? 0 : 1;
 } catch (error) {
   // Their logs say why.
   bed.keepState();

@@ -1,7 +1,8 @@
 // Prints what a run of faults gave, beside what is aimed at, and writes bench/results/faults.json.
 import { median, table, writeResults, type Row } from '../../bench/results.js';
-import type { Checked } from './checker/check.js';
+import type { Checked, Finding } from './checker/check.js';
 import { IDLE_AIM, type IdleCost } from './idle.js';
+import type { Replayed } from './replay.js';
 import type { Run } from './run.js';
 
 const AIM = { leaderMs: 2_000, quorumMs: 2_000, operatorMs: 5_000 };
@@ -16,7 +17,7 @@ function idleRows(when: string, costs: IdleCost[]): Row[] {
   ]);
 }
 
-function rows(run: Run, { lost, heights }: Checked): Row[] {
+function rows(run: Run, { lost, heights }: Checked, replayed: Replayed): Row[] {
   const { recovery, idle, answers } = run;
   const refused = Object.values(answers).reduce((sum, one) => sum + one.refused, 0);
   return [
@@ -26,6 +27,7 @@ function rows(run: Run, { lost, heights }: Checked): Row[] {
     row('acknowledged verdicts or receipts lost', 'receipts', lost, 0),
     row('running pods removed', 'pods', run.removedPods, 0),
     row('blocks checked', 'blocks', heights),
+    row('blocks executed again to the same state root', 'blocks', replayed.blocks),
     row('leader killed to next block, median', 'ms', median(recovery.leaderMs), AIM.leaderMs),
     row('leader killed to next block, worst', 'ms', Math.max(...recovery.leaderMs), AIM.leaderMs),
     row('quorum back to next block, worst', 'ms', Math.max(...recovery.quorumMs), AIM.quorumMs),
@@ -39,7 +41,7 @@ function rows(run: Run, { lost, heights }: Checked): Row[] {
   ];
 }
 
-function tell(run: Run, checked: Checked): void {
+function tell(run: Run, findings: readonly Finding[]): void {
   console.log(`\n${table(run.injected.map(({ kind, count, longestPauseMs }) => [kind, String(count), String(Math.round(longestPauseMs))]), ['fault', 'times', 'longest without a block, ms'])}\n`);
   for (const { kind, why } of run.skipped) console.log(`not injected: ${kind}: ${why}`);
   console.log(`${run.blocks} blocks in ${Math.round(run.seconds)} s under load`);
@@ -49,16 +51,17 @@ function tell(run: Run, checked: Checked): void {
   }
   if (run.ownEnds.length > 0) console.log(`ended by themselves and started again: ${run.ownEnds.join(', ')}`);
   console.log();
-  for (const { what, holds, detail } of checked.findings) console.log(`${holds ? 'ok  ' : 'FAIL'} ${what}: ${detail}`);
+  for (const { what, holds, detail } of findings) console.log(`${holds ? 'ok  ' : 'FAIL'} ${what}: ${detail}`);
 }
 
 /** True when nothing was lost and everything that must hold does. */
-export function report(run: Run, checked: Checked): boolean {
-  tell(run, checked);
+export function report(run: Run, checked: Checked, replayed: Replayed): boolean {
+  const findings = [...checked.findings, replayed];
+  tell(run, findings);
   const lostAnswers = run.recovery.webhooks.some(({ lost }) => lost > 0);
   for (const wrong of run.wrong) console.log(`FAIL answered the other way than the policies have it: ${wrong}`);
   if (lostAnswers) console.log('FAIL answers were lost that no killed replica held');
   if (run.removedPods > 0) console.log(`FAIL ${run.removedPods} pods were removed, though no node had failed`);
-  writeResults('faults', 1, rows(run, checked));
-  return checked.findings.every(({ holds }) => holds) && run.wrong.length === 0 && !lostAnswers && run.removedPods === 0;
+  writeResults('faults', 1, rows(run, checked, replayed));
+  return findings.every(({ holds }) => holds) && run.wrong.length === 0 && !lostAnswers && run.removedPods === 0;
 }

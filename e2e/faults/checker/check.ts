@@ -7,7 +7,7 @@ import { OneReceiptEach } from './receipts.js';
 import { stateRoot } from './stateRoot.js';
 import { openChain, votesOf, type StoredBlock, type StoredChain, type Vote } from './stored.js';
 
-interface Finding {
+export interface Finding {
   what: string;
   holds: boolean;
   detail: string;

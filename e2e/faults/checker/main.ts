@@ -10,7 +10,7 @@ if (directory === undefined || claimsFile === undefined) {
   process.exit(2);
 }
 const read = (file: string): unknown => JSON.parse(readFileSync(file, 'utf8'));
-const homes = readdirSync(directory).filter((name) => /^validator-\d+$/.test(name)).map((name) => path.join(directory, name));
+const homes = readdirSync(directory).filter((name) => /^validator-\d+$/.test(name)).sort((a, b) => a.localeCompare(b, 'en', { numeric: true })).map((name) => path.join(directory, name));
 const checked = await check(homes, read(path.join(directory, 'genesis.json')) as Genesis, read(claimsFile) as Claims, damaged === '' ? [] : damaged.split(',').map(Number));
 console.log(JSON.stringify(checked));
 process.exit(checked.findings.every(({ holds }) => holds) ? 0 : 1);
