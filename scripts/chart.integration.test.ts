@@ -86,6 +86,13 @@ it.each([[4, 0, 1], [4, 1, 0], [4, 2, 0], [7, 1, 1]])('with %d validators and %d
   expect(stdout).toContain(`maxUnavailable: ${drained}\n`);
 });
 
+it('with three validators and two relays, has the relays follow those three', async () => {
+  const { stdout } = await template(chart, '-f', path.join(checkout, 'charts/lint/values/three.yaml'), '-s', 'templates/validators.yaml', '-s', 'templates/relays.yaml');
+  const sets = parseAllDocuments(stdout).filter((document) => document.get('kind') === 'StatefulSet');
+  expect(Object.fromEntries(sets.map((set) => [set.getIn(['metadata', 'name']), set.getIn(['spec', 'replicas'])]))).toEqual({ 'mainnet-validator': 3, 'mainnet-relay': 2 });
+  expect(stdout.match(/(?<=--from=).*/g)).toEqual([0, 1, 2].map((index) => `http://mainnet-validator-${index}.mainnet-members:21001`));
+});
+
 it('lets nodes be drained of pods that are not ready, however many others are missing', async () => {
   const { stdout } = await template(chart);
   expect(stdout.match(/unhealthyPodEvictionPolicy: AlwaysAllow/g)).toHaveLength(stdout.match(/kind: PodDisruptionBudget/g)!.length);
