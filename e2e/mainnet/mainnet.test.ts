@@ -19,7 +19,7 @@ import { tell } from '../story/tell.js';
 import { getJson, must, type KubectlResult } from '../stack/kubectl.js';
 import { waitFor } from '../stack/waitFor.js';
 import { waitForResource } from '../story/resources.js';
-import { heightOf, recordsAt } from './askValidator.js';
+import { headerAt, heightOf, recordsAt } from './askValidator.js';
 import { NAMESPACE, RELEASE } from './chart.js';
 import { AdmissionLoad, type LoadResult } from './load.js';
 import { preparePreviousVersion, type PreviousVersion } from './previousVersion.js';
@@ -50,11 +50,19 @@ const inPayments = () => kubectlAccess(mainnet.kubectl, 'payments');
 const PRINT_NODE_KEYS = "const fs=require('fs'),d='/data/node-keys/';console.log(JSON.stringify(Object.fromEntries(fs.readdirSync(d).map(f=>[f.replace(/\\.key$/,''),JSON.parse(fs.readFileSync(d+f)).publicKey]))))";
 /** Says that whoever listens at host:port, its argument, can be reached. */
 const KNOCK = "const [,h,p]=/^\\[?(.+?)]?:(\\d+)$/.exec(process.argv[1]);require('net').connect(+p,h,()=>{console.log('open');process.exit()})";
+/** Prints the header of the block at the URL, its argument; fails where there is none. */
+const PRINT_HEADER = "require('http').get(process.argv[1],{timeout:10000},async r=>{let t='';for await(const c of r.setEncoding('utf8'))t+=c;if(r.statusCode!==200)throw Error(t);console.log(JSON.stringify(JSON.parse(t).header))}).on('timeout',()=>{throw Error('no answer')})";
 const seconds = (ms: number) => `${(ms / 1_000).toFixed(1)} s`;
 const heights = async () => Promise.all(mainnet.layout.endpoints.map(heightOf));
 
 /** What the ledger holds of the nodes, as validator 0 tells. */
 const committedNodes = () => recordsAt<NodeRecord>(mainnet.layout.endpoints[0]!, stateKeys.node(''));
+
+/** Asked in the node agent's pod: NetworkPolicies let only the release's pods in to relays, and no other of those out to them. */
+async function headerOfRelays(height: number): Promise<object> {
+  const url = `http://${RELEASE}-relays:21001/v1/blocks/${height}`;
+  return JSON.parse(await must(mainnet.kubectl, ['exec', `${RELEASE}-node-agent-0`, '-n', NAMESPACE, '-c', 'node-agent', '--', '/usr/bin/node', '-e', PRINT_HEADER, url])) as object;
+}
 
 /** What the load was answered while `work` ran. */
 async function underLoad(what: string, work: () => Promise<void>): Promise<LoadResult> {
@@ -122,7 +130,7 @@ describe('a mainnet that helm installed', () => {
     expect(secrets.filter(({ type }) => type !== 'helm.sh/release.v1')).toEqual([]);
   });
 
-  it('is upgraded from the previous version, one by one under load, old programs beside new ones: no answer is wrong, no acknowledged receipt is lost', async () => {
+  it('is upgraded from the previous version, one by one under load, old programs beside new ones: no answer is wrong, no acknowledged receipt is lost, and the relays follow', async () => {
     await withStory(mainnet, async (story) => {
       for (const fact of [clusterRegisters, policiesBecomeActive, agreementIsDeployed, restrictedWorkloadRunsInTheEu]) expect(await fact(story)).toMatchObject({ holds: true });
     });
@@ -142,6 +150,9 @@ describe('a mainnet that helm installed', () => {
     expect([...mixed]).toEqual(expect.arrayContaining(['validator', 'webhooks']));
     await expectNothingLost(result);
     expect(Math.min(...(await heights()))).toBeGreaterThan(before);
+    const height = await heightOf(mainnet.layout.endpoints[0]!);
+    const relayed = await waitFor(`block ${height} from the relays' Service`, () => headerOfRelays(height));
+    expect(relayed).toEqual(await headerAt(mainnet.layout.endpoints[0]!, height));
   });
 
   it('replaces its webhooks under load, and every request is answered', async () => {
