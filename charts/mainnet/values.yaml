@@ -93,6 +93,7 @@ relays:
     # Empty: as for validators.
     size: ''
     className: ''
+  # Measured only in the sum of all pods at rest (docs/faults.md#idle-cost).
   resources:
     requests: { cpu: 20m, memory: 192Mi }
     limits: { memory: 768Mi }
@@ -120,6 +121,8 @@ operator:
   storage:
     size: 64Mi
     className: ''
+  # Memory was measured, of an earlier build: docs/performance.md#the-whole-path.
+  # With 8,000 pods the leader took 221 MiB at most, in one run (docs/performance.md#thousands-of-pods).
   resources:
     requests: { cpu: 50m, memory: 256Mi }
     limits: { memory: 512Mi }
@@ -150,6 +153,7 @@ webhooks:
       enabled: false
       # { name: …, kind: Issuer | ClusterIssuer }
       issuerRef: {}
+  # Memory was measured, of an earlier build: docs/performance.md#the-whole-path.
   resources:
     requests: { cpu: 100m, memory: 256Mi }
     limits: { memory: 512Mi }
@@ -181,6 +185,8 @@ nodeAgent:
   storage:
     size: 64Mi
     className: ''
+  # Memory was measured: 22 MiB for the agent on each node, at rest (docs/faults.md#idle-cost); for the one with the account, of an earlier build,
+  # see docs/performance.md#the-whole-path.
   resources:
     requests: { cpu: 20m, memory: 128Mi }
     limits: { memory: 384Mi }
