@@ -8,6 +8,7 @@ import { genesisHash } from '../../chain/ledger/genesis.js';
 import { stateKeys, type Genesis, type NodeRecord } from '../../chain/types.js';
 import type { KubeObject } from '../../kube/kubeObject.js';
 import { HOLDER_ADDRESS, type Lease } from '../../operator/runtime/leaderElection.js';
+import { quorum } from '../../receipts/quorum.js';
 import { readClusterConfig } from '../cluster/config.js';
 import { restartNodes } from '../cluster/kind/restartNodes.js';
 import { withStory } from '../story/context.js';
@@ -22,10 +23,11 @@ import { waitForResource } from '../story/resources.js';
 import { headerAt, heightOf, recordsAt } from './askValidator.js';
 import { NAMESPACE, RELEASE } from './chart.js';
 import { AdmissionLoad, type LoadResult } from './load.js';
+import { preparePartner } from './partner.js';
 import { preparePreviousVersion, type PreviousVersion } from './previousVersion.js';
 import { probePods } from './reach.js';
 import { mixedDuring, runningImages } from './rollout.js';
-import { mainnetStateDir, PRESENT_IMAGE, startMainnet, untilFirstBlock, waitForReady, type RunningMainnet } from './runningMainnet.js';
+import { mainnetStateDir, PRESENT_IMAGE, publishedGenesis, startMainnet, untilFirstBlock, waitForReady, type RunningMainnet } from './runningMainnet.js';
 import { ChangingSet, validatorName } from './validatorSet.js';
 
 const VALIDATORS = 4;
@@ -339,8 +341,7 @@ describe('a mainnet that helm installed', () => {
     const { nodeAgent } = mainnet.chart.values as { nodeAgent: object };
     await mainnet.chart.install({ ...mainnet.chart.values, nodeAgent: { ...nodeAgent, perNode: false } });
     await waitForReady(mainnet.kubectl);
-    const again = await waitFor('the published genesis', async () => (await getJson<{ data?: Record<string, string> }>(mainnet.kubectl, ['configmap', `${RELEASE}-genesis`, '-n', NAMESPACE]))?.data?.['genesis.json']);
-    expect(hashOf(again)).toBe(before);
+    expect(hashOf(await publishedGenesis(mainnet.kubectl))).toBe(before);
     await waitFor('blocks of the same chain', async () => Math.min(...(await heights())) > 1);
     expect(await getJson(mainnet.kubectl, ['daemonset', `${RELEASE}-node-offer`, '-n', NAMESPACE])).toBeUndefined();
     await waitFor('every node committed under a key that the one agent holds', async () => {
@@ -398,5 +399,20 @@ describe('a mainnet that helm installed', () => {
     for (const validator of [0, 1, 2]) await enc(validator, ['vote', id, 'approve', ...signed]);
     await must(kubectl, ['delete', 'pod', operator, '-n', NAMESPACE]);
     await waitForReady(kubectl);
+  });
+
+  it("makes a chain of three validators and two relays with another party's validator, without which no block is certified, as docs/operations/parties.md says", async () => {
+    const { kubectl, chart } = mainnet;
+    await chart.uninstall();
+    await must(kubectl, ['delete', 'pvc', '--all', '-n', NAMESPACE, '--timeout=100s']);
+    const partner = await preparePartner(kubectl);
+    await untilFirstBlock(mainnet, async () => {
+      await chart.install({ ...chart.values, image: PRESENT_IMAGE, validators: { replicas: 2, external: [partner.external] } });
+      await partner.start(await publishedGenesis(kubectl));
+    });
+    const { validatorSet } = JSON.parse(await publishedGenesis(kubectl)) as Genesis;
+    expect(validatorSet.validators.map(({ address }) => address)).toEqual([validatorName(0), validatorName(1), partner.external.name]);
+    expect(quorum(3, validatorSet.quorumPercent)).toBe(3);
+    expect(await waitFor('block 1 from the relays', () => headerOfRelays(1))).toEqual(await headerAt(mainnet.layout.endpoints[0]!, 1));
   });
 });

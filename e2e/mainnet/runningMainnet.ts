@@ -1,5 +1,5 @@
 // A mainnet on a cluster of real nodes: image loaded, chart installed under the restricted Pod Security Standard, the chain reached from here.
-import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { isIPv6 } from 'node:net';
 import path from 'node:path';
 import { LABELS, PLACES } from '../../api/labels.js';
@@ -79,7 +79,8 @@ export async function untilFirstBlock({ layout, kubectl }: Pick<RunningMainnet, 
   await install();
   await firstBlock(layout);
   const ms = performance.now() - began;
-  await waitFor('the genesis in its ConfigMap', () => keepGenesis(kubectl, layout));
+  mkdirSync(layout.mainnetDir, { recursive: true });
+  writeFileSync(layout.genesis, await publishedGenesis(kubectl));
   await waitForReady(kubectl);
   return ms;
 }
@@ -144,14 +145,9 @@ const firstBlock = (layout: Layout) =>
     { timeoutMs: 240_000, everyMs: 100 },
   );
 
-async function keepGenesis(kubectl: Kubectl, layout: Layout): Promise<boolean> {
-  const map = await getJson<{ data?: Record<string, string> }>(kubectl, ['configmap', `${RELEASE}-genesis`, '-n', NAMESPACE]);
-  const text = map?.data?.['genesis.json'];
-  if (text === undefined) return false;
-  mkdirSync(layout.mainnetDir, { recursive: true });
-  writeFileSync(layout.genesis, text);
-  return existsSync(layout.genesis);
-}
+/** Its text, once the ceremony has put it into its ConfigMap. */
+export const publishedGenesis = (kubectl: Kubectl): Promise<string> =>
+  waitFor('the published genesis', async () => (await getJson<{ data?: Record<string, string> }>(kubectl, ['configmap', `${RELEASE}-genesis`, '-n', NAMESPACE]))?.data?.['genesis.json']);
 
 interface StatefulSet {
   metadata: { generation: number };
