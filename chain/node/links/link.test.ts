@@ -67,7 +67,7 @@ describe('a link on which nothing is heard', () => {
     return () => void vi.useRealTimers().restoreAllMocks();
   });
 
-  it('is stalled from an unanswered ping until something comes', () => {
+  it('is stalled from an unanswered ping until the answer comes', () => {
     const { asking, sockets } = linked();
     vi.advanceTimersByTime(4 * pingEvery);
     sockets[1].gathered = [];
@@ -77,6 +77,20 @@ describe('a link on which nothing is heard', () => {
     expect(asking.stalled).toBe(true);
     sockets[0].emit('data', Buffer.concat(sockets[1].gathered));
     expect([asking.stalled, asking.ready]).toEqual([false, true]);
+  });
+
+  it('stays stalled while it hears the other end, which does not hear it', () => {
+    const heard = vi.fn();
+    const { asking, answering, sockets } = linked(heard);
+    [sockets[0].gathered, sockets[1].gathered] = [[], []];
+    answering.send('votes', Uint8Array.of(1));
+    vi.advanceTimersByTime(pingEvery + pongWithin);
+    const arrive = (from: 0 | 1) => sockets[from].other!.emit('data', Buffer.concat(sockets[from].gathered!.splice(0)));
+    arrive(1);
+    expect([heard.mock.calls.length, asking.stalled]).toEqual([1, true]);
+    arrive(0);
+    arrive(1);
+    expect(asking.stalled).toBe(false);
   });
 
   it('stays while a long message crawls to the other end, ahead of the pings', () => {

@@ -128,6 +128,7 @@ export class Link {
   get ready(): boolean {
     return this.#ready && !this.#closed;
   }
+  /** From a ping after which nothing came, until one is answered. */
   get stalled(): boolean {
     return this.#stalled;
   }
@@ -251,7 +252,6 @@ export class Link {
   #heard(): void {
     this.lastHeardAt = Date.now();
     this.#heardAt = performance.now();
-    this.#stalled = false;
     this.#pingTimer?.refresh();
     clearTimeout(this.#pongTimer);
     this.#pongTimer = undefined;
@@ -268,9 +268,11 @@ export class Link {
     if (complete.channel !== 'control') return this.handlers.message(this, complete.channel, complete.message);
     const kind = complete.message[0];
     if (kind === PING) this.#answerPing();
+    // Only this shows that the other end hears: after a partition, TCP's retransmissions in the two directions can be seconds apart.
+    else if (kind === PONG) this.#stalled = false;
     else if (kind === REKEY) this.#ciphers!.receive.rekey();
     else if (isOtherRun) this.handlers.otherRun(this, complete.message.subarray(1));
-    else if (kind !== PONG) throw new LinkError('BadRecord', `an unknown control message ${kind}`);
+    else throw new LinkError('BadRecord', `an unknown control message ${kind}`);
   }
 
   /** Not while the other end takes nothing: it hears what waits already, and answers to a million pings would fill the memory. */
