@@ -93,6 +93,22 @@ describe('a link on which nothing is heard', () => {
     expect(asking.stalled).toBe(false);
   });
 
+  it('asks again while it is stalled, however much it hears', () => {
+    const { asking, answering, sockets } = linked();
+    [sockets[0].gathered, sockets[1].full] = [[], true];
+    answering.send('votes', Uint8Array.of(1));
+    vi.advanceTimersByTime(pingEvery + pongWithin);
+    sockets[1].emit('data', Buffer.concat(sockets[0].gathered));
+    [sockets[0].gathered, sockets[1].full] = [undefined, false];
+    sockets[1].emit('drain');
+    expect(asking.stalled).toBe(true);
+    for (let ms = 0; ms < pingEvery; ms += 100) {
+      answering.send('votes', Uint8Array.of(1));
+      vi.advanceTimersByTime(100);
+    }
+    expect(asking.stalled).toBe(false);
+  });
+
   it('stays while a long message crawls to the other end, ahead of the pings', () => {
     const heard = vi.fn();
     const { asking, sockets } = linked(heard);

@@ -252,7 +252,8 @@ export class Link {
   #heard(): void {
     this.lastHeardAt = Date.now();
     this.#heardAt = performance.now();
-    this.#pingTimer?.refresh();
+    // One that is stalled goes on asking: the other end answers no ping while its socket is full.
+    if (!this.#stalled) this.#pingTimer?.refresh();
     clearTimeout(this.#pongTimer);
     this.#pongTimer = undefined;
   }
