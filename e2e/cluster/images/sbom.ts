@@ -1,6 +1,6 @@
 // The software bill of materials of the image (CycloneDX, by npm), without what differs from run to run.
 import { createHash } from 'node:crypto';
-import { realpathSync } from 'node:fs';
+import { readFileSync, realpathSync } from 'node:fs';
 import { checkout } from '../../stack/layout.js';
 import { runCommand, tryCommand } from '../shell/runCommand.js';
 import type { TarFile } from './tar.js';
@@ -35,10 +35,13 @@ export async function debianPackages(files?: readonly string[]): Promise<Compone
   if (owners?.length === 0) return [];
   const { stdout } = await tryCommand('dpkg-query', ['--show', '--showformat=${db:Status-Status} ${Package} ${Version} ${Architecture}\\n', ...(owners ?? [])]);
   return Array.from(stdout.matchAll(/^installed (\S+) (\S+) (\S+)$/gm), ([, name, version, architecture]) => {
-    const purl = `pkg:deb/debian/${name}@${encodeURIComponent(version!)}?arch=${architecture}`;
+    const purl = `pkg:deb/${vendor()}/${name}@${encodeURIComponent(version!)}?arch=${architecture}`;
     return { type: 'library', name: name!, version: version!, 'bom-ref': purl, purl };
   });
 }
+
+/** As debian or ubuntu: whose advisories hold. */
+const vendor = (): string => /^ID="?([\w.-]+)/m.exec(readFileSync('/etc/os-release', 'utf8'))![1]!;
 
 async function ownersOf(files: readonly string[]): Promise<string[]> {
   // dpkg knows a file by the name in its package, which can be in /lib although that is a link to /usr/lib.
