@@ -15,20 +15,14 @@ const LEFT_OUT = /\.(?:d\.[cm]?ts|map|md|markdown|tsbuildinfo|cc?|cpp|h|hpp|gyp|
 const OTHER_BUILDS = new RegExp(`/prebuilds/(?!linux-${process.arch}/).|\\.bare$`);
 
 interface Lock {
-  packages: Record<string, { dev?: boolean; devOptional?: boolean; version?: string }>;
-}
-
-interface PackageOf {
-  name: string;
-  version: string;
-  folder: string;
+  packages: Record<string, { dev?: boolean; devOptional?: boolean }>;
 }
 
 /** What production needs, by the lock file, as far as it is installed here: optional parts for other systems are not. */
-function productionPackages(lock: Lock, installed: (folder: string) => boolean): PackageOf[] {
+function productionPackages(lock: Lock, installed: (folder: string) => boolean): { name: string; folder: string }[] {
   return Object.entries(lock.packages)
     .filter(([folder, { dev, devOptional }]) => folder !== '' && !dev && !devOptional && installed(folder))
-    .map(([folder, { version = '' }]) => ({ name: folder.slice(folder.lastIndexOf('node_modules/') + 'node_modules/'.length), version, folder }));
+    .map(([folder]) => ({ name: folder.slice(folder.lastIndexOf('node_modules/') + 'node_modules/'.length), folder }));
 }
 
 function filesUnder(folder: string, into: string): TarFile[] {
@@ -58,7 +52,7 @@ export async function appFiles({ native = true, root = checkout }: AppOptions = 
     .flatMap(({ folder }) => filesUnder(path.join(root, folder), `app/${folder}`));
   const compiled = PROGRAM_FOLDERS.filter((folder) => existsSync(path.join(dist, folder))).flatMap((folder) => filesUnder(path.join(dist, folder), `app/dist/${folder}`));
   // An earlier version runs as it was compiled.
-  const bundled = root === checkout ? [...(await bundlePrograms(dist))].map(([name, code]) => ({ name: `app/dist/${name}`, content: Buffer.from(code), mode: 0o755 })) : [];
+  const bundled = root === checkout ? (await bundlePrograms(dist)).map((file) => ({ ...file, name: `app/dist/${file.name}` })) : [];
   const program = new Map([...compiled, ...bundled].map((file) => [file.name, file])).values();
   const manifest = { name: 'app/package.json', content: readFileSync(path.join(root, 'package.json')) };
   return { modules, own: [...program, manifest, ...filesUnder(path.join(root, EXAMPLES), `app/${EXAMPLES}`)] };

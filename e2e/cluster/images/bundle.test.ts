@@ -1,4 +1,5 @@
 // What only a pod would show otherwise: that the bundled programs start, with nothing of dist/ beside them.
+import { isAscii } from 'node:buffer';
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import os from 'node:os';
@@ -27,7 +28,7 @@ it('bpci makes a network', () => {
 }, 30_000);
 
 it('is the same each time, in ASCII, and says nothing of where it was made', async () => {
-  const again = [...(await bundlePrograms(path.join(checkout, 'dist')))];
-  const faulty = again.filter(([name, code]) => code !== readFileSync(path.join(app, 'dist', name), 'utf8') || code.includes(`${checkout}/`) || Buffer.byteLength(code) > code.length);
-  expect([again.length > 2, faulty.map(([name]) => name)]).toEqual([true, []]);
+  const again = await bundlePrograms(path.join(checkout, 'dist'));
+  const faulty = again.filter(({ name, content }) => !content.equals(readFileSync(path.join(app, 'dist', name))) || content.includes(`${checkout}/`) || !isAscii(content));
+  expect([again.length > 2, faulty.map(({ name }) => name)]).toEqual([true, []]);
 }, 60_000);

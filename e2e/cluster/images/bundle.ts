@@ -1,14 +1,14 @@
 // The programs of the chart's pods, each from a few files instead of up to a thousand: they start sooner and hold less memory (ADR 26).
-import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { rolldown } from 'rolldown';
+import { writeFiles, type TarFile } from './tar.js';
 
 const PROGRAMS = ['cli/bpci', 'cli/enc-cluster'];
 /** Found in node_modules when a program runs, as is whatever it loads by createRequire: one is native, one only for kubeconfigs with plugins, and one reads its large tables of encodings only on demand. */
 const EXTERNAL = ['lmdb', '@kubernetes/client-node', 'iconv-lite'];
 
 /** Of what is compiled in `dist`; by their names there. The programs' own files are among them, and take the place of the compiled ones. Rejects on whatever the bundler warns of. */
-export async function bundlePrograms(dist: string): Promise<Map<string, string>> {
+export async function bundlePrograms(dist: string): Promise<TarFile[]> {
   const bundle = await rolldown({
     input: Object.fromEntries(PROGRAMS.map((name) => [name, path.join(dist, `${name}.js`)])),
     platform: 'node',
@@ -26,7 +26,7 @@ export async function bundlePrograms(dist: string): Promise<Map<string, string>>
       // V8 keeps all source text, with two bytes for each character if one is beyond Latin-1.
       charset: 'ascii',
     });
-    return new Map(output.flatMap((file) => (file.type === 'chunk' ? [[file.fileName, file.code]] : [])));
+    return output.flatMap((file) => (file.type === 'chunk' ? [{ name: file.fileName, content: Buffer.from(file.code), mode: 0o755 }] : []));
   } finally {
     await bundle.close();
   }
@@ -34,8 +34,5 @@ export async function bundlePrograms(dist: string): Promise<Map<string, string>>
 
 /** Writes them under those names. They find node_modules and package.json in a folder above `into`. */
 export async function writeBundledPrograms(dist: string, into: string): Promise<void> {
-  for (const [name, code] of await bundlePrograms(dist)) {
-    mkdirSync(path.dirname(path.join(into, name)), { recursive: true });
-    writeFileSync(path.join(into, name), code);
-  }
+  writeFiles(await bundlePrograms(dist), into);
 }

@@ -34,14 +34,14 @@ export async function debianPackages(files?: readonly string[]): Promise<Compone
   const owners = files && (await ownersOf(files));
   if (owners?.length === 0) return [];
   const { stdout } = await tryCommand('dpkg-query', ['--show', '--showformat=${db:Status-Status} ${Package} ${Version} ${Architecture}\\n', ...(owners ?? [])]);
+  if (stdout === '') return [];
+  // As debian or ubuntu: whose advisories hold.
+  const vendor = /^ID="?([\w.-]+)/m.exec(readFileSync('/etc/os-release', 'utf8'))![1]!;
   return Array.from(stdout.matchAll(/^installed (\S+) (\S+) (\S+)$/gm), ([, name, version, architecture]) => {
-    const purl = `pkg:deb/${vendor()}/${name}@${encodeURIComponent(version!)}?arch=${architecture}`;
+    const purl = `pkg:deb/${vendor}/${name}@${encodeURIComponent(version!)}?arch=${architecture}`;
     return { type: 'library', name: name!, version: version!, 'bom-ref': purl, purl };
   });
 }
-
-/** As debian or ubuntu: whose advisories hold. */
-const vendor = (): string => /^ID="?([\w.-]+)/m.exec(readFileSync('/etc/os-release', 'utf8'))![1]!;
 
 async function ownersOf(files: readonly string[]): Promise<string[]> {
   // dpkg knows a file by the name in its package, which can be in /lib although that is a link to /usr/lib.

@@ -1,4 +1,6 @@
 // Writes tar archives (POSIX.1-1988 ustar) that are the same bytes for the same content.
+import { mkdirSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
 
 export interface TarFile {
   name: string;
@@ -48,4 +50,12 @@ function header({ name, content, mode = 0o644, link }: TarFile): Buffer {
 export function tar(files: readonly TarFile[]): Buffer {
   const parts = files.flatMap((file) => [header(file), file.content, Buffer.alloc((BLOCK - (file.content.length % BLOCK)) % BLOCK)]);
   return Buffer.concat([...parts, Buffer.alloc(2 * BLOCK)]);
+}
+
+/** The same files in a folder instead of an archive. */
+export function writeFiles(files: readonly Omit<TarFile, 'link'>[], into: string): void {
+  for (const { name, content, mode = 0o644 } of files) {
+    mkdirSync(path.dirname(path.join(into, name)), { recursive: true });
+    writeFileSync(path.join(into, name), content, { mode });
+  }
 }

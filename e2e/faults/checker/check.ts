@@ -115,16 +115,18 @@ export async function check(homes: readonly string[], genesis: Genesis, claims: 
       chains.push(follow(stored, genesis, derived));
       return `${stored.top} blocks, ${stored.block(stored.top).header.logSize} receipts`;
     });
+    let certified: ReturnType<typeof stored.state> | undefined;
     attempt(`validator ${index}: its state leads to the root of its last header`, () => {
       const records = stored.state();
       const root = stateRoot(records);
       const { header } = stored.block(stored.top);
       if (root !== header.stateRoot) throw new Error(`height ${stored.top}: ${records.length} records lead to ${root}, the header says ${header.stateRoot}`);
       stateRoots[index] = root;
+      certified = records;
       return `${records.length} records, ${root}`;
     });
     // Sums of a state that nobody certified say nothing.
-    if (stateRoots[index] !== null) attempt(`validator ${index}: the money in that state is the genesis' less what was burned`, () => conserved(genesis, stored.state()));
+    if (certified !== undefined) attempt(`validator ${index}: the money in that state is the genesis' less what was burned`, () => conserved(genesis, certified!));
     await stored.close();
   }
   const heights = Math.max(0, ...chains.map(({ hashes }) => hashes.length - 1));
