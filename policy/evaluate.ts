@@ -8,7 +8,7 @@ import { exceptingFor, NO_EXCEPTIONS, type Excepting } from './exceptions.js';
 import type { Bounds } from './expressionVariables.js';
 import { endsOfPod, type FlowEnds, type Question } from './question.js';
 import { decideFlow, SEVERITY, type FlowFinding } from './trafficLight/decideFlow.js';
-import { protocolOf, type AdmissionFacts, type DataFacts, type FlowDecision, type Light, type NodeFacts, type PolicySet, type RuleEvaluation, type Verdict, type Violation } from './types.js';
+import { protocolOf, type AdmissionFacts, type DataFacts, type FlowDecision, type Light, type LiveFacts, type NodeFacts, type PolicySet, type RuleEvaluation, type Verdict, type Violation } from './types.js';
 
 const worst = (flows: readonly FlowDecision[]): Light => SEVERITY[Math.max(0, ...flows.map(({ light }) => SEVERITY.indexOf(light)))]!;
 
@@ -148,14 +148,14 @@ function withExceptions(verdict: Verdict, excepting: Excepting, without: () => V
   return { ...verdict, warnings: [...verdict.warnings, ...warnings], exceptions, without: { decision, light, allowedRegions, message } };
 }
 
-/** For the traffic light alone, of what leaves a pod. `facts` have data. */
-export function askedOfSent(set: PolicySet, facts: AdmissionFacts): Question {
+/** For the traffic light alone, of what leaves a pod. `facts` have data; `live`: what differs from a pod at rest. */
+export function askedOfSent(set: PolicySet, facts: AdmissionFacts, live?: Partial<LiveFacts>): Question {
   const policies = compilePolicySet(set);
-  return { ...questionOf(policies, facts, {}, exceptingFor(policies, facts)).question, isSent: true };
+  return { ...questionOf(policies, facts, { ends: endsOfPod(facts, live) }, exceptingFor(policies, facts)).question, isSent: true };
 }
 
 /** For a flow of a pod's data to this region, whether or not the pod says that it sends any there. */
-export const lightTowards = (set: PolicySet, facts: AdmissionFacts, destination: string): FlowFinding => decideFlow(askedOfSent(set, facts), destination);
+export const lightTowards = (set: PolicySet, facts: AdmissionFacts, destination: string, live?: Partial<LiveFacts>): FlowFinding => decideFlow(askedOfSent(set, facts, live), destination);
 
 export function evaluate(set: PolicySet, facts: AdmissionFacts, circumstances: Circumstances = {}): Verdict {
   if (facts.data === null || facts.cluster === null) return verdictOf(set, facts, NOTHING_ASKED, circumstances);

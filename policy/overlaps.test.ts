@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { contradictingPolicies, invertedLimits, openedByConditions, overlappingRules, permittingRules, refusingPolicies, shadowingRules } from './overlaps.js';
+import type { TrafficRuleSpec } from '../api/index.js';
+import { contradictingPolicies, invertedLimits, openedByConditions, overlappingRules, permittingRules, refusingPolicies, shadowingRules, unmeasuredConditions } from './overlaps.js';
 import { aPolicy, aPolicySet, aRule, aTrafficRule, euOnly } from './testing/builders.js';
 import type { PolicySet } from './types.js';
 
@@ -101,6 +102,16 @@ it('tells of a Red rule that forbids what keeps to a limit, and of no other', ()
   const conditions = { maxRequestsPerSecond: 100 };
   expect(invertedLimits(red('fast', { conditions }))).toEqual([expect.stringMatching(/^closes the flows that keep to maxRequestsPerSecond, and no others/)]);
   expect([...invertedLimits(red('sick', { conditions: { healthy: false } })), ...invertedLimits(aTrafficRule('slow', { conditions }))]).toEqual([]);
+});
+
+it.each<[Partial<TrafficRuleSpec>, RegExp | undefined]>([
+  [{ conditions: { maxBytesPerSecond: 1 } }, /^asks for maxBytesPerSecond, .* opens none of their flows/],
+  [{ light: 'Red', conditions: { expression: '!flow.healthy' } }, /^asks for flow.healthy, .* closes their flows/],
+  [{ light: 'Red', conditions: { healthy: false, expression: 'request.operation == "FLOW"' } }, undefined],
+  [{ conditions: { encrypted: true } }, undefined],
+])('tells of what nothing measures of pods: %j', (spec, told) => {
+  const under = (protocol: number) => unmeasuredConditions(aPolicySet({ protocol }), aTrafficRule('r', spec));
+  expect([under(1), under(2)]).toEqual([[], told ? [expect.stringMatching(told)] : []]);
 });
 
 it('tells of a rule about ends that are not cleared for the data', () => {

@@ -7,7 +7,7 @@ import { covers } from './covers.js';
 import { selectorText } from './labelSelector.js';
 import { anyRegion, coversRegion } from './regions.js';
 import { MINUTES_PER_DAY, minutesOf } from './trafficLight/flowConditions.js';
-import type { Named, PolicySet } from './types.js';
+import { protocolOf, type Named, type PolicySet } from './types.js';
 
 /** More than a person reads. */
 const MAX_WARNINGS = 5;
@@ -152,6 +152,16 @@ export function invertedLimits({ spec: { light, conditions = {} } }: Named<Traff
   const limit = (['maxRequestsPerSecond', 'maxBytesPerSecond', 'minimumBudget'] as const).find((name) => conditions[name] !== undefined);
   if (light !== 'Red' || limit === undefined) return [];
   return [`closes the flows that keep to ${limit}, and no others; to close the others, permit these by a Green or Yellow rule, and add a Red one without conditions of lower priority`];
+}
+
+/** Of what pods send nothing is measured; an expression that speaks of FLOW knows that. */
+export function unmeasuredConditions(set: PolicySet, { spec: { light, conditions = {} } }: Named<TrafficRuleSpec>): string[] {
+  const { expression = '' } = conditions;
+  const asked = (['maxRequestsPerSecond', 'maxBytesPerSecond', 'minimumBudget', 'healthy'] as const).find((name) => conditions[name] !== undefined)
+    ?? /\bflow\.(?:requestsPerSecond|bytesPerSecond|budget|healthy)\b/.exec(expression)?.[0];
+  if (asked === undefined || expression.includes('FLOW') || protocolOf(set) < 2) return [];
+  const effect = light === 'Red' ? 'closes their flows whatever that is' : 'opens none of their flows';
+  return [`asks for ${asked}, which nothing measures of what pods send, and so ${effect}; if it is for the traffic light service alone, add request.operation == "FLOW" to conditions.expression`];
 }
 
 /** No pod matches both rules. */

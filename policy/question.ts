@@ -32,11 +32,11 @@ export interface Question {
 export const ENCRYPTION_LABEL = 'enc.metanode.io/encryption-in-transit';
 
 /** The declared flows of a pod that does not run yet: nothing flows, the other end is known by its region only. */
-export function endsOfPod({ pod }: AdmissionFacts): FlowEnds {
+export function endsOfPod({ pod }: AdmissionFacts, otherwise?: Partial<LiveFacts>): FlowEnds {
   return {
     other: null,
     sourceClearance: null,
     destinationClearance: null,
-    live: { encrypted: pod?.labels[ENCRYPTION_LABEL] === 'required', requestsPerSecond: 0, bytesPerSecond: 0, budget: Number.MAX_SAFE_INTEGER, healthy: true },
+    live: { encrypted: pod?.labels[ENCRYPTION_LABEL] === 'required', requestsPerSecond: 0, bytesPerSecond: 0, budget: Number.MAX_SAFE_INTEGER, healthy: true, ...otherwise },
   };
 }

@@ -5,9 +5,9 @@ import http from 'node:http';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { createChainClient } from '../../chain/client/chainClient.js';
 import { stateKeys, type Genesis, type LoadBalancingDecision } from '../../chain/types.js';
-import { allPids, readProcess } from '../cluster/processes/processIdentity.js';
 import { getJson, kubectlFor, must, type Kubectl } from '../stack/kubectl.js';
 import { waitFor } from '../stack/waitFor.js';
+import { pidOf } from './pidOf.js';
 import { startStack, type RunningStack } from './runningStack.js';
 
 const SERVICE = 'shop/api';
@@ -73,9 +73,6 @@ async function served(): Promise<string[]> {
 const addresses = (pods: readonly Pod[]) => pods.map(({ status }) => status.podIP!).toSorted();
 const resolved = async () => (JSON.parse(await call(`http://127.0.0.1:${RESOLVER.http}/v1/services/${SERVICE}`, 1_000)) as { targets: { url: string }[] }).targets.map(({ url }) => new URL(url).hostname).toSorted();
 const isServedBy = (pods: readonly Pod[]) => async () => JSON.stringify(await served()) === JSON.stringify(addresses(pods));
-
-/** Of the pod's program, on this machine. */
-const pidOf = ({ metadata: { uid } }: Pod): number => allPids().find((pid) => readProcess(pid, 'cgroup')?.includes(uid) && readProcess(pid, 'comm')?.trim() !== 'pause')!;
 
 async function decision(): Promise<LoadBalancingDecision> {
   const { layout } = stack;

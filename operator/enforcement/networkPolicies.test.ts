@@ -1,8 +1,9 @@
 // The traffic light as NetworkPolicies: what is Red is closed, what is Yellow is open only where something holds it to its obligations.
 import { describe, expect, it } from 'vitest';
 import type { TrafficRuleSpec } from '../../api/index.js';
-import { LABELS, RUNTIME_LABELS } from '../../api/labels.js';
+import { LABELS, PLACES, RUNTIME_LABELS } from '../../api/labels.js';
 import { enforcedByNetwork, ENFORCES_ANNOTATION } from '../../api/networkEnforces.js';
+import { ENCRYPTION_LABEL } from '../../policy/question.js';
 import type { AdmissionFacts, PolicySet } from '../../policy/types.js';
 import { anException, aPolicySet, aTrafficRule, euOnly, NOON, someFacts } from '../../policy/testing/builders.js';
 import type { ClusterDns } from './clusterDns.js';
@@ -166,4 +167,41 @@ it.each<[string, Partial<TrafficRuleSpec>, Parameters<typeof someFacts>[0], stri
   const answers = [answerTo(someFacts(pod), aPolicySet({ rules: [aTrafficRule('rule', rule)] }), { time: TIME, elsewhere: new Set() })];
   const [policy] = wantedPolicies('payments', [{ classification: 'Restricted', sourceRegion: 'EU', answers }], false);
   expect(Object.keys(openTo(policy!)).toSorted()).toEqual(open);
+});
+
+describe('conditions that nothing keeps', () => {
+  const encrypt = (ports: string) => [{ type: 'encrypt' as const, parameters: { ports } }];
+  function toUs(rule: Partial<TrafficRuleSpec>, classification: 'Internal' | 'Restricted', { elsewhere = [] as string[], protocol = 2 } = {}) {
+    const set = aPolicySet({ protocol, rules: [aTrafficRule('rule', { destination: { regions: ['US'] }, ...rule })] });
+    const pod = someFacts({ data: { classification }, pod: { labels: { [ENCRYPTION_LABEL]: 'required' } } });
+    return answerTo(pod, set, { time: TIME, elsewhere: new Set(elsewhere) }).flows[PLACES.indexOf('US')]!;
+  }
+
+  it.each<[string, Partial<TrafficRuleSpec>, 'Internal' | 'Restricted', string[], number[] | 'all' | 'closed']>([
+    ['a rate opens nothing', { conditions: { maxRequestsPerSecond: 1 } }, 'Restricted', [], 'closed'],
+    ['nor in an expression', { conditions: { expression: 'flow.bytesPerSecond < 10' } }, 'Restricted', [], 'closed'],
+    ['nor a budget', { conditions: { minimumBudget: '5 BPI' } }, 'Restricted', ['rate-limit'], 'closed'],
+    ['nor health', { conditions: { healthy: true } }, 'Restricted', [], 'closed'],
+    ['a rate that the network limits does', { conditions: { maxRequestsPerSecond: 1 } }, 'Restricted', ['rate-limit'], 'all'],
+    ['what a Red rule asks for may be so', { light: 'Red', conditions: { healthy: false } }, 'Internal', [], 'closed'],
+    ['unless it is about the service’s flows', { light: 'Red', conditions: { healthy: false, expression: 'request.operation == "FLOW"' } }, 'Internal', [], 'all'],
+    ['obligations stay where the default has none', { light: 'Yellow', conditions: { healthy: true }, obligations: encrypt('443') }, 'Internal', [], [443]],
+    ['the label that says encrypted opens TLS ports', { conditions: { encrypted: true } }, 'Restricted', [], [443, 8443]],
+    ['also past a Red rule', { light: 'Red', conditions: { expression: '!flow.encrypted' } }, 'Internal', [], [443, 8443]],
+    ['those that the rule names', { light: 'Yellow', conditions: { encrypted: true }, obligations: encrypt('5432') }, 'Restricted', [], [5432]],
+    ['all where the network encrypts', { conditions: { encrypted: true } }, 'Restricted', ['encrypt'], 'all'],
+    ['all where they are open without it', { conditions: { encrypted: true } }, 'Internal', [], 'all'],
+  ])('%s', (_what, rule, classification, elsewhere, expected) => {
+    const { open, ports } = toUs(rule, classification, { elsewhere });
+    expect(open ? (ports ?? 'all') : 'closed').toEqual(expected);
+  });
+
+  it('are named as the reason', () => {
+    expect(toUs({ conditions: { healthy: true } }, 'Restricted').why).toContain('nothing measures rate, budget or health');
+    expect(toUs({ conditions: { encrypted: true } }, 'Restricted').why).toContain('by rule rule it has to be encrypted');
+  });
+
+  it('open as they did until the network has voted for version 2', () => {
+    expect(toUs({ conditions: { healthy: true, encrypted: true } }, 'Restricted', { protocol: 1 })).toMatchObject({ open: true, ports: null });
+  });
 });

@@ -2,15 +2,14 @@
 import { DAY_MS } from '../../api/durations.js';
 import { LABELS, PLACES, RUNTIME_LABELS } from '../../api/labels.js';
 import { recipientFault } from '../../api/noticeRecipient.js';
-import { lightTowards } from '../../policy/evaluate.js';
 import { ENCRYPTION_LABEL } from '../../policy/question.js';
-import { alsoAs } from '../../policy/trafficLight/alsoAs.js';
-import { SEVERITY, strictestOf } from '../../policy/trafficLight/decideFlow.js';
+import { SEVERITY } from '../../policy/trafficLight/decideFlow.js';
 import { endOf } from '../../policy/trafficLight/endOf.js';
 import { minutesOf } from '../../policy/trafficLight/flowConditions.js';
 import type { AdmissionFacts, FlowDecision, Light, Obligation, PolicySet } from '../../policy/types.js';
 import type { KubeObject } from '../../kube/kubeObject.js';
 import { USUAL_DNS, type ClusterDns } from './clusterDns.js';
+import { hasExpression, sentTo } from './sentFlow.js';
 import type { Notice } from '../notices/notice.js';
 import type { Told } from '../notices/noticeBook.js';
 
@@ -80,33 +79,25 @@ export interface Answer {
   tell: readonly Pick<Notice, 'to' | 'rule' | 'destinationRegion'>[];
 }
 
-const hasExpression = ({ rules }: PolicySet): boolean => rules.some(({ spec }) => spec.conditions?.expression !== undefined);
-
-/** An expression may read where the pod says that it sends data: the flow must be permitted by what it says, and if it said so of this one. */
-function decided(set: PolicySet, facts: AdmissionFacts, region: string): FlowDecision {
-  const lightOf = (asked: AdmissionFacts) => strictestOf([lightTowards(set, asked, region), ...alsoAs('Transfer', set, asked, region)]);
-  const found = lightOf(facts);
-  if (!hasExpression(set)) return found.flow;
-  const declared = lightOf({ ...facts, data: { ...facts.data!, destinationRegions: [region] } });
-  // It may take for granted that a flow has a destination, as at admission.
-  return (found.outcome === 'error' ? declared : strictestOf([found, declared])).flow;
-}
-
 /** Decided by the same engine that gives verdicts. */
 export function answerTo(facts: AdmissionFacts, set: PolicySet, how: How): Answer {
   const ends: number[] = [];
   const tell: Answer['tell'][number][] = [];
-  const flowTo = (region: string) => decided(set, { ...facts, time: how.time }, region);
-  const flows = PLACES.map((region): Flow => {
-    const flow = flowTo(region);
+  const flowTo = (region: string) => sentTo(region, set, { ...facts, time: how.time }, how.elsewhere);
+  const kept = (flow: FlowDecision, region: string): Flow => {
     if (flow.light === 'Red') return { light: 'Red', open: false, ports: null, why: flow.reason };
     ends.push(...flow.obligations.filter(({ type }) => type === 'expire').map((obligation) => endOf(obligation, facts.time)));
     if (flow.light === 'Green') return { light: 'Green', open: true, ports: null, why: flow.reason };
     const answer = yellow(flow.obligations, facts.time, how);
     if (answer.open) tell.push(...flow.obligations.filter(isSendable).map(({ parameters, rule }) => ({ to: parameters.to!, rule, destinationRegion: region })));
     return answer;
+  };
+  const flows = PLACES.map((region): Flow => {
+    const { flow, because } = flowTo(region);
+    const answer = kept(flow, region);
+    return because === undefined ? answer : { ...answer, why: `${answer.why}; ${because}` };
   });
-  return { flows, anywhere: flows.every(({ light }) => light === 'Green') && flowTo('Global').light === 'Green', ends, tell };
+  return { flows, anywhere: flows.every(({ light }) => light === 'Green') && flowTo('Global').flow.light === 'Green', ends, tell };
 }
 
 /** Keys of the labels that a pod's flows can depend on; undefined: any may, as an expression reads what it likes. */

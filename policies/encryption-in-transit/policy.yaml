@@ -1,5 +1,8 @@
 # Required by the orchestration agreement (7.1, 7.2). A pod declares that it speaks only encrypted protocols by a label that cannot be
-# taken off once it is admitted; at run time a flow that is not encrypted is cut.
+# taken off once it is admitted. The BisoPolicy refuses a pod that says it sends abroad without that label, and cuts off one that runs.
+# The TrafficRules hold pods to it, whatever they say: other regions are closed without the label, and with it all but their TLS ports.
+# Like every pod that may not send everywhere, these then reach nothing outside the enforced namespaces but DNS, unless you open it:
+# see "Network policies" in docs/enforcement.md.
 apiVersion: enc.metanode.io/v1alpha1
 kind: BisoPolicy
 metadata:
@@ -52,3 +55,51 @@ spec:
         regulation: ENC-AGREEMENT
         article: 7.1 communication_encryption
         cure: 'label the pod template enc.metanode.io/encryption-in-transit: required'
+---
+apiVersion: enc.metanode.io/v1alpha1
+kind: TrafficRule
+metadata:
+  name: eu-data-leaves-encrypted
+spec:
+  priority: 1000
+  source: { regions: [EU], classifications: [Internal, Confidential, Restricted] }
+  destination: { regions: [US, APAC] }
+  light: Red
+  conditions: { encrypted: false }
+  clause:
+    text: Communication is encrypted with ChaCha20Poly1305; data that leaves its region is encrypted in transit.
+    regulation: ENC-AGREEMENT
+    article: 7.1 communication_encryption
+    cure: 'encrypt the flow; label a pod template enc.metanode.io/encryption-in-transit: required'
+---
+apiVersion: enc.metanode.io/v1alpha1
+kind: TrafficRule
+metadata:
+  name: us-data-leaves-encrypted
+spec:
+  priority: 1000
+  source: { regions: [US], classifications: [Internal, Confidential, Restricted] }
+  destination: { regions: [EU, APAC] }
+  light: Red
+  conditions: { encrypted: false }
+  clause:
+    text: Communication is encrypted with ChaCha20Poly1305; data that leaves its region is encrypted in transit.
+    regulation: ENC-AGREEMENT
+    article: 7.1 communication_encryption
+    cure: 'encrypt the flow; label a pod template enc.metanode.io/encryption-in-transit: required'
+---
+apiVersion: enc.metanode.io/v1alpha1
+kind: TrafficRule
+metadata:
+  name: apac-data-leaves-encrypted
+spec:
+  priority: 1000
+  source: { regions: [APAC], classifications: [Internal, Confidential, Restricted] }
+  destination: { regions: [US, EU] }
+  light: Red
+  conditions: { encrypted: false }
+  clause:
+    text: Communication is encrypted with ChaCha20Poly1305; data that leaves its region is encrypted in transit.
+    regulation: ENC-AGREEMENT
+    article: 7.1 communication_encryption
+    cure: 'encrypt the flow; label a pod template enc.metanode.io/encryption-in-transit: required'

@@ -23,7 +23,7 @@ import type { PodLike } from '../../policy/pod/podLike.js';
 import { readTemplate } from '../../policy/pod/readTemplate.js';
 import type { AdmissionFacts, PolicySet, Violation } from '../../policy/types.js';
 import { validateBisoPolicy, validateTrafficRule } from '../../policy/validatePolicy.js';
-import { contradictingPolicies, invertedLimits, openedByConditions, overlappingRules, permittingRules, refusingPolicies, shadowingRules } from '../../policy/overlaps.js';
+import { contradictingPolicies, invertedLimits, openedByConditions, overlappingRules, permittingRules, refusingPolicies, shadowingRules, unmeasuredConditions } from '../../policy/overlaps.js';
 import { unsentNotices } from '../../policy/unsentNotices.js';
 import { guard } from '../../policy/violation.js';
 import { notEnforced, workloadGuards } from '../../policy/workloadGuards.js';
@@ -192,7 +192,7 @@ export const warnOfMeaning: Warn = (request, { client, now }) => {
   if (kind === 'TrafficRule') {
     const applied = { ...named, spec: spec as TrafficRule['spec'] };
     const set = client.policySet();
-    return [...unknownParameters(applied.spec), ...unsentNotices(applied.spec), ...shadowingRules(set, applied), ...overlappingRules(set, applied), ...refusingPolicies(set, applied), ...openedByConditions(set, applied), ...invertedLimits(applied)];
+    return [...unknownParameters(applied.spec), ...unsentNotices(applied.spec), ...shadowingRules(set, applied), ...overlappingRules(set, applied), ...refusingPolicies(set, applied), ...openedByConditions(set, applied), ...invertedLimits(applied), ...unmeasuredConditions(set, applied)];
   }
   if (kind === 'BisoPolicy') {
     const applied = { ...named, spec: spec as BisoPolicy['spec'] };
