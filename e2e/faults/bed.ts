@@ -1,4 +1,4 @@
-// What faults are put into: a control plane, four validators on hosts of their own, two relays, two operators, two webhook replicas behind one address, an agent and a traffic light.
+// What faults are put into: a control plane, four validators on hosts of their own, two relays, two operators, two webhook replicas behind one address, an agent and a traffic light; later a resolver and the court.
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -36,6 +36,7 @@ const PORT_OFFSET = 7_000;
 const REPLICA_PORTS = 21_600 + PORT_OFFSET;
 /** Of the first relay. */
 const RELAY_PORTS = { api: REPLICA_PORTS + 31, metrics: REPLICA_PORTS + 41 };
+const SERVICE_PORTS = { dns: REPLICA_PORTS + 51, resolver: REPLICA_PORTS + 52, court: REPLICA_PORTS + 53 };
 /** Its data is on a small disk of its own. */
 export const ON_SMALL_DISK = VALIDATORS - 1;
 
@@ -64,6 +65,7 @@ export class Bed {
   #cluster: Cluster | undefined;
   #authority: PemPair | undefined;
   #keepState = false;
+  #services: ('resolver' | 'court')[] = [];
   api!: KubeApi;
   kubectl!: Kubectl;
 
@@ -121,6 +123,19 @@ export class Bed {
     await this.ready();
   }
 
+  /** Those that the chart does not install by default, and so are no part of its idle cost. */
+  async startServices(): Promise<void> {
+    const { layout } = this;
+    const [endpoints, genesis] = [layout.endpoints.join(','), ['--genesis', layout.genesis]];
+    const commands = {
+      resolver: [layout.program('cli/enc-cluster.js'), 'resolver', '--chain-endpoints', endpoints, ...genesis, '--dns-port', String(SERVICE_PORTS.dns), '--http-port', String(SERVICE_PORTS.resolver)],
+      court: [path.join(layout.checkout, 'dist/cli/agreement-court.js'), 'start', '--bpci-endpoint', endpoints, ...genesis, '--court-api-port', String(SERVICE_PORTS.court)],
+    };
+    this.#services = ['resolver', 'court'];
+    for (const name of this.#services) this.keeper.start({ name, log: layout.logFile(name), arguments: commands[name], environment: chartEnvironment() });
+    await this.ready();
+  }
+
   /** Starts again what of the control plane is down; leaves alone what runs. */
   restoreCluster(): Promise<Cluster> {
     const nodes = defaultNodes().filter(({ kind }) => kind === 'kwok');
@@ -169,17 +184,18 @@ export class Bed {
     // The one that waits for the lease is ready too.
     for (const index of [1, 2]) await waitFor(`operator ${index} to be ready`, ready(REPLICA_PORTS + 20 + index), { timeoutMs });
     await waitFor('the traffic light to be ready', ready(this.layout.ports.trafficLight), { timeoutMs });
+    for (const name of this.#services) await waitFor(`the ${name} to be ready`, ready(SERVICE_PORTS[name]), { timeoutMs });
   }
 
   metricsPort(operator: string): number {
     return REPLICA_PORTS + 21 + OPERATORS.indexOf(operator);
   }
 
-  /** Every port that is open to others: validators' API, metrics and links, a relay's, webhooks, health, traffic light. */
+  /** Every port that is open to others: validators' API, metrics and links, a relay's, webhooks, health, traffic light, resolver, court. */
   openPorts(): Address[] {
     const { ports } = this.layout;
     const validators = this.layout.endpoints.flatMap((endpoint, i) => [Number(new URL(endpoint).port), ports.metrics + i, ports.peers + i].map((port) => ({ host: this.#hostOf(i), port })));
-    const others = [RELAY_PORTS.api, RELAY_PORTS.metrics, ports.webhooks, REPLICA_PORTS + 1, REPLICA_PORTS + 2, REPLICA_PORTS + 11, REPLICA_PORTS + 21, ports.trafficLight];
+    const others = [RELAY_PORTS.api, RELAY_PORTS.metrics, ports.webhooks, REPLICA_PORTS + 1, REPLICA_PORTS + 2, REPLICA_PORTS + 11, REPLICA_PORTS + 21, ports.trafficLight, ...Object.values(SERVICE_PORTS)];
     return [...validators, ...others.map((port) => ({ host: '127.0.0.1', port }))];
   }
 

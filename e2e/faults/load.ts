@@ -33,14 +33,23 @@ interface PodObject {
   spec: { nodeName?: string };
 }
 
-const pod = (name: string, nodeName?: string, faults = 'load') => ({
+interface Variant {
+  classification: string;
+  /** Of the spec. */
+  where: object;
+}
+const ANYWHERE: Variant = { classification: 'Internal', where: { nodeSelector: { type: 'kwok' } } };
+const GOOD: readonly Variant[] = [ANYWHERE, { ...ANYWHERE, classification: 'Restricted' }];
+const BAD: readonly Variant[] = [{ ...ANYWHERE, where: { nodeName: 'eu-1' } }, { classification: 'Restricted', where: { nodeSelector: { type: 'kwok', 'enc.metanode.io/region': 'US' } } }];
+
+const pod = (name: string, { classification, where }: Variant, faults = 'load') => ({
   apiVersion: 'v1',
   kind: 'Pod',
-  metadata: { name, namespace: NAMESPACE, labels: { faults, 'enc.metanode.io/data-classification': 'Internal', 'enc.metanode.io/data-region': 'EU' } },
+  metadata: { name, namespace: NAMESPACE, labels: { faults, 'enc.metanode.io/data-classification': classification, 'enc.metanode.io/data-region': 'EU' } },
   spec: {
     automountServiceAccountToken: false,
     containers: [{ name: 'main', image: 'enc.local/demo:1', resources: { requests: { cpu: '1m', memory: '1Mi' } } }],
-    ...(nodeName === undefined ? { nodeSelector: { type: 'kwok' } } : { nodeName }),
+    ...where,
   },
 });
 
@@ -75,7 +84,7 @@ export class Load {
   /** Pods that stay; resolves when all of them run. */
   async makeStaying(pods: number): Promise<void> {
     const gate = new Gate(8);
-    const create = async (name: string) => this.#admitted.set((await this.bed.api.create<PodObject>(PODS, pod(name, undefined, 'staying'))).metadata.uid, name);
+    const create = async (name: string) => this.#admitted.set((await this.bed.api.create<PodObject>(PODS, pod(name, ANYWHERE, 'staying'))).metadata.uid, name);
     await Promise.all(Array.from({ length: pods }, (_, index) => gate.through(() => create(`staying-${index}`))));
     await waitFor(`${pods} pods to run`, async () => (await this.staying()) === pods, { timeoutMs: 120_000, everyMs: 1_000 });
   }
@@ -110,7 +119,7 @@ export class Load {
     const bad = turn % BAD_EVERY === BAD_EVERY - 1;
     const name = `load-${turn}`;
     try {
-      const { metadata } = await this.bed.api.create<PodObject>(PODS, pod(name, bad ? 'eu-1' : undefined));
+      const { metadata } = await this.bed.api.create<PodObject>(PODS, pod(name, (bad ? BAD : GOOD)[turn % 2]!));
       if (bad) this.wrong.push(name);
       this.#admitted.set(metadata.uid, name);
       this.answers.pods.acknowledged++;

@@ -1,9 +1,10 @@
-// Re-derives from validators' own files what they promised: one block at each height, certified; a state that leads to its root and holds the genesis' money; nothing acknowledged lost; no pod bound without a certified placement; no vote contradicted.
+// Re-derives from validators' own files what they promised: one block at each height, certified; a state that leads to its root and holds the genesis' money; nothing acknowledged lost; no pod bound without a certified placement, none let out of its regions; no vote contradicted.
 import type { Claims } from './claims.js';
 import { verifyAll, type ValidatorSet } from './certificates.js';
 import { blockHash, GrowingTree, leaf, sha256, treeRoot, canonical, type Certificate } from './format.js';
 import { conserved, type GenesisMoney } from './money.js';
 import { OneReceiptEach } from './receipts.js';
+import { RequiredRegions } from './regions.js';
 import { stateRoot } from './stateRoot.js';
 import { openChain, votesOf, type StoredBlock, type StoredChain, type Vote } from './stored.js';
 
@@ -54,11 +55,18 @@ class Derived {
   }
 }
 
+interface Followed {
+  hashes: string[];
+  certificates: Certificate[];
+  regions: RequiredRegions;
+}
+
 /** Throws with the height and the rule that does not hold. */
-function follow(chain: StoredChain, { chainId, validatorSet }: Genesis, derived: Derived): { hashes: string[]; certificates: Certificate[] } {
+function follow(chain: StoredChain, { chainId, validatorSet }: Genesis, derived: Derived): Followed {
   const set = sha256(canonical(validatorSet)).toString('hex');
   const log = new GrowingTree();
   const once = new OneReceiptEach();
+  const regions = new RequiredRegions();
   const hashes = [blockHash(chain.genesisHeader)];
   const certificates: Certificate[] = [];
   const must = (height: number, rule: string, holds: boolean) => {
@@ -77,10 +85,11 @@ function follow(chain: StoredChain, { chainId, validatorSet }: Genesis, derived:
     const receipts = statements.map((statement) => (JSON.parse(statement) as { predicate: Predicate }).predicate);
     for (const receipt of receipts) derived.take(receipt);
     once.take(height, transactions, receipts);
+    regions.take(height, transactions, receipts);
     hashes.push(hash);
     certificates.push(certificate);
   }
-  return { hashes, certificates };
+  return { hashes, certificates, regions };
 }
 
 /** Of one validator's votes: those that say two things of one type in one height and round. */
@@ -107,7 +116,7 @@ export async function check(homes: readonly string[], genesis: Genesis, claims: 
     }
   };
   const derived = new Derived();
-  const chains: { hashes: string[]; certificates: Certificate[] }[] = [];
+  const chains: Followed[] = [];
   const stateRoots = homes.map((): string | null => null);
   for (const [index, home] of homes.entries()) {
     const stored = openChain(home);
@@ -142,6 +151,11 @@ export async function check(homes: readonly string[], genesis: Genesis, claims: 
     const distinct = [...new Map(all.map((one) => [canonical(one), one])).values()];
     for (let from = 0; from < distinct.length; from += BATCH) verifyAll(genesis.chainId, genesis.validatorSet, distinct.slice(from, from + BATCH));
     return `${distinct.length} certificates that differ`;
+  });
+  attempt('no verdict or placement lets data out of the regions that a policy demands', () => {
+    const { contradictions: found = [], judged } = chains.find(({ hashes }) => hashes.length - 1 === heights)?.regions ?? {};
+    if (found.length > 0) throw new Error(found.slice(0, 3).join('; '));
+    return `${judged?.verdicts ?? 0} verdicts and ${judged?.placements ?? 0} placements of such data`;
   });
   attempt('no vote contradicts another of its validator', () => {
     const logs = homes.map((home, index) => (mayForget.includes(index) ? [] : votesOf(home)));

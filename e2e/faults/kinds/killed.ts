@@ -29,6 +29,8 @@ export const killed: Fault[] = [
   kept('webhook replica killed', ({ random }) => WEBHOOKS[random(WEBHOOKS.length)]!),
   kept('node agent killed', () => 'node-agent'),
   kept('traffic light killed', () => 'traffic-light'),
+  kept('resolver killed', () => 'resolver'),
+  kept('court killed', () => 'court'),
   controlPlane('kube-apiserver'),
   controlPlane('etcd'),
 ];
