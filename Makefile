@@ -81,7 +81,7 @@ bench-receipts: build ## our receipt log beside Tessera's POSIX log: 10^6 receip
 	node --expose-gc dist/bench/receipts/main.js
 
 fuzz: $(INSTALLED) ## feed every decoder damaged input for SECONDS each
-	FUZZ_SECONDS=$(or $(SECONDS),60) npx vitest run --project unit chain/consensus/fuzz.test.ts chain/node/decoders.test.ts chain/node/snapshot/snapshot.test.ts
+	FUZZ_SECONDS=$(or $(SECONDS),60) npx vitest run --project unit chain/consensus/fuzz.test.ts chain/node/decoders.test.ts chain/node/peerMessages.test.ts chain/node/snapshot/snapshot.test.ts
 
 sim: build ## simulate consensus: make sim SEEDS=100000
 	node dist/chain/sim/main.js --seeds $(SEEDS)

@@ -1,4 +1,4 @@
-// No bytes crash or hang a node: everything that reads what others send either reads it or refuses it with its own error.
+// No bytes crash or hang a node: everything that reads what others send either reads it or refuses it with its own error. Messages of peers: peerMessages.test.ts.
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { createNoise, NoiseError } from '../../crypto/noiseXX.js';
@@ -16,17 +16,15 @@ import { Reassembler, SendQueue } from './links/channels.js';
 import { certifyLink, checkLinkCertificate, encodeLinkCertificate } from './links/linkCertificate.js';
 import { LinkError } from './links/linkError.js';
 import { frameRecord, RecordReader } from './links/recordReader.js';
-import { decodePeerMessage, encodePeerMessage } from './peerMessages.js';
 import { encodeLog, parseLog } from './storage/logFrames.js';
 import { testBlock } from './testing/testBlocks.js';
-import { testCertificate, testChain, testReport } from './testing/testChain.js';
+import { testChain } from './testing/testChain.js';
 
 const network = testChain(4);
 const [ours] = network.keys;
 const set = network.genesis.validatorSet;
 const hash = 'ab'.repeat(32);
 const block = testBlock(1, 2, MerkleFrontier.empty());
-const transaction = testReport(network, 'a');
 const cosigned = checkpointText(network.chainId, { logSize: 3, logRoot: hash });
 
 function recordsOf(): Uint8Array[] {
@@ -39,25 +37,6 @@ function recordsOf(): Uint8Array[] {
 }
 
 const decoders: [what: string, samples: Uint8Array[], decode: (bytes: Buffer) => unknown, error: new (...rest: never[]) => Error][] = [
-  [
-    'a message of another validator',
-    [
-      encodePeerMessage('status', { height: 3 }),
-      encodePeerMessage('reminder', { height: 3 }),
-      encodePeerMessage('consensus', { message: { from: 1, payload: { type: 'prepare', height: 1, round: 0, digest: hash }, signature: '' } }),
-      encodePeerMessage('yourVotes', { votes: [{ from: 1, payload: { type: 'prepare', height: 1, round: 0, digest: hash }, signature: hash + hash }] }),
-      encodePeerMessage('compact', { message: { block: { header: block.header } }, leaves: [hash] }),
-      encodePeerMessage('transactions', { transactions: [transaction] }),
-      encodePeerMessage('getBlocks', { from: 1, limit: 3 }),
-      encodePeerMessage('getReceipt', { id: hash }),
-      encodePeerMessage('receipt', { id: hash, bundle: null }),
-      encodePeerMessage('verify', { id: hash, bundle: { version: 1 } }),
-      encodePeerMessage('verified', { id: hash, ok: true }),
-      encodePeerMessage('blocks', { blocks: [{ header: block.header, certificate: testCertificate(network, 1, hash), transactions: [transaction] }] }),
-    ],
-    decodePeerMessage,
-    LinkError,
-  ],
   ['records on a link', recordsOf(), (bytes) => new Reassembler().push(bytes), LinkError],
   ['a stream of records', [Buffer.concat(recordsOf().map((record) => frameRecord(record)))], (bytes) => [...new RecordReader().push(bytes)], LinkError],
   ['a handshake', [createNoise({ initiator: true, staticKey: hash, prologue: utf8('p') }).writeMessage(new Uint8Array(0))], (bytes) => createNoise({ initiator: false, staticKey: hash, prologue: utf8('p') }).readMessage(bytes), NoiseError],
