@@ -38,7 +38,7 @@ export interface Adversity {
   withholds: number;
   /** Mean milliseconds between misdeeds; 0 = none. */
   misdeedEveryMs: number;
-  /** Loses its vote log at a restart. */
+  /** Loses its vote log at a restart, and half of the times its blocks too. */
   wiped: boolean;
 }
 

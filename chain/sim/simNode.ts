@@ -60,7 +60,7 @@ export class SimNode {
   }
 
   powerOn(isSpoiled: boolean, ready: () => void): void {
-    if (isSpoiled) this.#votes.spoil();
+    if (isSpoiled) this.#spoil();
     const life = ++this.#life;
     this.#votes.open((records) => {
       if (life !== this.#life) return;
@@ -76,6 +76,12 @@ export class SimNode {
     });
   }
 
+  /** The votes alone, or all of its data. */
+  #spoil(): void {
+    this.#votes.spoil();
+    if (this.world.random.chance(0.5)) this.world.wiped(this, this.chain.splice(0).length);
+  }
+
   receive(from: number, packet: Packet): void {
     if (!this.up) return;
     switch (packet.kind) {
@@ -89,7 +95,7 @@ export class SimNode {
           blocks: this.chain.slice(packet.from - 1, packet.from - 1 + BLOCKS_PER_ANSWER),
         });
       case 'blocks':
-        for (const final of packet.blocks) this.#takeFinal(final);
+        return this.#takeAll(from, packet.blocks);
     }
   }
 
@@ -180,6 +186,13 @@ export class SimNode {
 
   #isValid(height: number, block: SimBlock): boolean {
     return block.good && block.height === height && height === this.height + 1 && block.parent === this.head;
+  }
+
+  /** Who has sent a full answer of use has more. */
+  #takeAll(peer: number, blocks: FinalBlock[]): void {
+    const before = this.height;
+    for (const final of blocks) this.#takeFinal(final);
+    if (blocks.length === BLOCKS_PER_ANSWER && this.height > before) this.world.transmit(this.id, peer, { kind: 'getBlocks', from: this.height + 1 });
   }
 
   #takeFinal(final: FinalBlock): void {

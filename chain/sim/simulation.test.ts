@@ -75,8 +75,8 @@ describe('seeds', () => {
 
 describe('what other chains suffered from', () => {
   const hostile = { withholds: 1, misdeedEveryMs: 0, wiped: false };
+  const forgetful = { withholds: 0, misdeedEveryMs: 0, wiped: true };
   it.each<[string, Partial<Scenario>]>([
-    ['a validator that returns with wiped data', { faulty: [2], crashEveryMs: 200, adversary: { withholds: 0, misdeedEveryMs: 0, wiped: true } }],
     ['validators that stay away as long as the quorum allows', { nodes: 7, faulty: [1, 2], adversary: hostile }],
     ['proposers one after the other that say nothing', { nodes: 10, quorumPercent: 1, faulty: [3, 4, 5], adversary: hostile }],
     [
@@ -86,7 +86,7 @@ describe('what other chains suffered from', () => {
     ['a network in pieces from the first moment', { partitionEveryMs: 100, delayMs: 60 }],
     ['votes on who is a validator while one is silent', { nodes: 7, faulty: [1], resizes: true, adversary: hostile }],
     ['votes on who is a validator that come to power cuts', { nodes: 4, resizes: true, crashEveryMs: 150 }],
-    ['a validator that returns with wiped data while others are cut off', { nodes: 7, faulty: [2, 3], crashEveryMs: 300, partitionEveryMs: 200, adversary: { withholds: 0, misdeedEveryMs: 0, wiped: true } }],
+    ['a validator that returns with wiped data while others are cut off', { nodes: 7, faulty: [2, 3], crashEveryMs: 300, partitionEveryMs: 200, adversary: forgetful }],
     ['power cuts of everybody at once', { crashEveryMs: 80, syncMs: 40 }],
     ['clocks that run a fifth too fast or too slow', { skew: 0.2, faulty: [0], adversary: hostile }],
     ['made-up messages every few milliseconds', { nodes: 7, faulty: [0, 4], adversary: { withholds: 0.5, misdeedEveryMs: 5, wiped: false } }],
@@ -100,11 +100,20 @@ describe('what other chains suffered from', () => {
     60_000,
   );
 
+  it('a validator that returns with wiped data: the others go on, and it catches up from the first block', () => {
+    const trace = new Trace();
+    for (let seed = 0; seed < 10; seed++) expect(simulate({ ...calm, seed, faulty: [2], crashEveryMs: 200, adversary: forgetful }, { trace }).failure).toBeUndefined();
+    expect(trace.lines.some((line) => /n2 has lost its \d\d+ blocks/.test(line))).toBe(true);
+  }, 60_000);
+
   it('timers of growing rounds that had come apart: they meet again within seconds of the calm', () => {
     for (let seed = 0; seed < 3; seed++) {
-      const outcome = simulate({ ...calm, seed, partitionEveryMs: 3_000, loss: 0.5, skew: 0.2, chaosMs: 30_000 });
+      // With one silent, all others have to meet: none that ran ahead can be done without.
+      const scenario = { ...calm, seed, faulty: [3], adversary: hostile, partitionEveryMs: 3_000, loss: 0.5, skew: 0.2, chaosMs: 30_000 };
+      const outcome = simulate(scenario);
       expect(outcome.failure).toBeUndefined();
       expect(outcome.calmMs).toBeLessThan(10_000);
+      expect(simulate(scenario, { flaws: new Set(['advancesAlone']) }).failure?.code, 'where each goes on alone').toBe('Liveness');
     }
   }, 60_000);
 

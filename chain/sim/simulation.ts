@@ -154,6 +154,9 @@ export class World {
   noteEffect(node: number, effect: Effect<SimBlock>): void {
     this.trace?.effect(this.#now, node, effect);
   }
+  wiped(node: SimNode, blocks: number): void {
+    this.trace?.line(this.#now, `n${node.id} has lost its ${blocks} blocks`);
+  }
   stepped(node: SimNode): void {
     if (this.#isCorrect(node)) this.#invariants.memory(node.id, node.state);
   }
@@ -267,7 +270,9 @@ export class World {
     for (const node of this.nodes) this.#restart(node);
     this.#heal();
     const goal = Math.max(...this.#correct().map(({ height }) => height)) + HEIGHTS_AFTER_CALM;
-    const reached = (): boolean => this.#correct().every(({ height }) => height >= goal);
+    // Who has lost its data counts as faulty, and has to catch up all the same.
+    const awaited = this.scenario.adversary.wiped ? this.nodes : this.#correct();
+    const reached = (): boolean => awaited.every(({ height }) => height >= goal);
     const bound = livenessBoundMs(this.scenario);
     yield* this.#runUntil(() => reached() || this.#now > begin + bound);
     if (!reached()) {
