@@ -30,7 +30,8 @@ export function parseArguments(args: string[]): SimulatorOptions {
         validators: { type: 'string', default: '1,3,4,5,7,10' },
         seed: { type: 'string' },
         trace: { type: 'boolean', default: false },
-        'real-every': { type: 'string', default: '500' },
+        // A prime: the sizes take turns too, and with a common divisor some would never be met.
+        'real-every': { type: 'string', default: '499' },
         'files-every': { type: 'string', default: '5' },
         threads: { type: 'string', default: String(availableParallelism()) },
       },

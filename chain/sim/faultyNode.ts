@@ -13,7 +13,7 @@ import type {
   SignedMessage,
 } from '../consensus/types.js';
 import { blockDigest, type SimBlock } from './simBlock.js';
-import { SimNode, type Packet } from './simNode.js';
+import { SimNode, type FinalBlock, type Packet } from './simNode.js';
 import type { World } from './simulation.js';
 
 const REMEMBERED = 120;
@@ -55,6 +55,7 @@ export class FaultyNode extends SimNode {
       () => this.#impersonate(),
       () => this.#flood(),
       () => this.#badSeal(),
+      () => this.#lieAboutBlocks(),
     ];
     random.pick(deeds)();
   }
@@ -74,8 +75,11 @@ export class FaultyNode extends SimNode {
   }
 
   #to(part: number, message: SignedMessage<SimBlock>): void {
+    this.#tell(part, { kind: 'consensus', message });
+  }
+  #tell(part: number, packet: Packet): void {
     const { random, nodes } = this.world;
-    for (const { id } of random.some(nodes, part)) if (id !== this.id) this.world.transmit(this.id, id, { kind: 'consensus', message });
+    for (const { id } of random.some(nodes, part)) if (id !== this.id) this.world.transmit(this.id, id, packet);
   }
 
   #round(): number {
@@ -229,6 +233,20 @@ export class FaultyNode extends SimNode {
     const round = this.#round();
     const digest = blockDigest(this.world.random.pick(this.#blocks()));
     this.#to(0.8, this.#sign({ type: 'commit', height, round, digest, seal: this.#crypto.seal(height, round + 1, digest) }));
+  }
+
+  /** Claims a height that it has not, and sends as final: a block with its own seal alone, and others with the certificate of its last. */
+  #lieAboutBlocks(): void {
+    const { height, round, set } = this.state;
+    const { random } = this.world;
+    this.#tell(0.7, { kind: 'status', height: this.height + random.pick([1, 2, 1_000_000]) });
+    const block = random.pick(this.#blocks());
+    const digest = blockDigest(block);
+    const seals = [{ validator: this.state.self ?? 0, seal: this.#crypto.seal(height, round, digest) }];
+    const lies: FinalBlock[] = [{ block, certificate: this.#crypto.certificate(set, { height, round, digest }, seals) }];
+    const last = this.chain.at(-1);
+    if (last) lies.push({ ...last, block }, { ...last, block: { ...last.block, nonce: -1 } }, { block, certificate: { ...last.certificate, height, blockHash: digest } });
+    this.#tell(0.7, { kind: 'blocks', blocks: [random.pick(lies)] });
   }
 }
 

@@ -28,6 +28,7 @@ const found: Record<SimFlaw, InvariantCode[]> = {
   restoredPrepareForgotten: ['Contradiction'],
   oldSetAfterChange: ['Agreement', 'BadCertificate', 'UnproposedPrepare', 'FalseEvidence', 'BadPrepared', 'Liveness', 'UnjustifiedProposal'],
   newSetTooEarly: ['Agreement', 'BadCertificate', 'UnproposedPrepare', 'FalseEvidence', 'BadPrepared', 'Liveness', 'UnjustifiedProposal'],
+  syncUnchecked: ['BadCertificate', 'Validity', 'Agreement'],
   syncSkipped: ['LostVote', 'Contradiction', 'LeftRound', 'ForgottenPrepared'],
   directorySyncSkipped: ['LostVote', 'Contradiction', 'LeftRound', 'ForgottenPrepared'],
 };

@@ -1,8 +1,9 @@
 // What must hold after every step of every correct validator, whatever the faulty, the network and the power do (oracles of the Dafny specification's theorems.dfy and instr_dsstate_invariants_defs.dfy).
 import { quorum } from '../../receipts/quorum.js';
 import { proposerOf, WINDOW, type ConsensusState } from '../consensus/consensusState.js';
+import { FLOOD } from '../consensus/contradict.js';
 import type { Effect, Payload, PreparedCertificate, ProposalMessage, RoundChangePayload, SignedMessage } from '../consensus/types.js';
-import { allMembers, GENESIS, type SimBlock } from './simBlock.js';
+import { allMembers, GENESIS, isBlock, type SimBlock } from './simBlock.js';
 import type { SimCrypto } from './simCrypto.js';
 import type { Scenario } from './scenario.js';
 
@@ -34,6 +35,8 @@ export class InvariantError extends Error {
     super(message, options);
   }
 }
+
+const MESSAGE_TYPES = 4;
 
 interface Vote {
   round: number;
@@ -86,7 +89,7 @@ export class Invariants {
     if (!block.good || block.height !== height || block.parent !== parent)
       fail('Validity', `node ${node} decided a bad block at height ${height}: ${JSON.stringify(block)}`);
     const fault = this.crypto.certificateFault(this.crypto.set(this.#membersAt(height)), certificate);
-    if (fault !== undefined || certificate.blockHash !== digest || certificate.height !== height) {
+    if (fault !== undefined || certificate.blockHash !== digest || !isBlock(digest, block) || certificate.height !== height) {
       fail('BadCertificate', `the certificate of node ${node} for height ${height} is bad: ${fault ?? 'it is for another block'}`);
     }
     if (first) return;
@@ -195,15 +198,28 @@ export class Invariants {
     if (!this.#isFaulty(accused)) fail('FalseEvidence', `node ${node} accuses node ${accused}, which is correct`);
   }
 
-  /** Everything that grows with messages stays within the window. */
-  memory(node: number, state: ConsensusState<SimBlock>): void {
-    const { prepares, commits, proposals, roundChanges, early, accused } = state;
+  /** Everything that grows with messages stays within the window. `unsynced`: its votes on their way to the disk. */
+  memory(node: number, state: ConsensusState<SimBlock>, unsynced: number): void {
     const n = this.scenario.nodes;
     const rounds = WINDOW.behind + WINDOW.ahead + 1;
-    const fits =
-      prepares.size <= rounds && commits.size <= rounds && proposals.size <= WINDOW.behind + 1 && roundChanges.size <= n && accused.size <= 4 * n;
-    if (!fits || early.size > n)
-      fail('Memory', `node ${node} keeps prepares of ${prepares.size} rounds, commits of ${commits.size}, ${early.size} peers' early messages`);
+    const within = (what: string, { size }: { size: number }, most: number): void => {
+      if (size > most) fail('Memory', `node ${node} keeps ${size} entries in ${what}, at most ${most} fit`);
+    };
+    for (const what of ['prepares', 'commits', 'sealed'] as const) {
+      within(what, state[what], rounds);
+      for (const ofRound of state[what].values()) within(what, ofRound, n);
+    }
+    within('proposals', state.proposals, WINDOW.behind + 1);
+    within('roundChanges', state.roundChanges, n);
+    // The blocks of kept proposals and round changes, the prepared one, and its own of this round.
+    within('valid', state.valid, WINDOW.behind + 1 + n + 2);
+    within('pending', state.pending, unsynced);
+    within('accused', state.accused, MESSAGE_TYPES * n);
+    for (const { claims } of state.accused.values()) within('accused', claims, FLOOD);
+    within('early', state.early, n);
+    for (const ofPeer of state.early.values()) within('early', ofPeer, MESSAGE_TYPES);
+    // A node has one number as a validator and another while it is none.
+    within('ahead', state.ahead, 2 * n);
   }
 }
 

@@ -48,7 +48,7 @@ export function scenarioOf(seed: number, sizes: readonly number[], { realCrypto 
   const random = new Random(seed);
   const nodes = sizes[seed % sizes.length]!;
   const quorumPercent = random.pick([1, 1, 67, 75]);
-  const resizes = nodes > 4 && random.chance(0.3);
+  const resizes = nodes > 1 && random.chance(0.3);
   const smallest = resizes ? nodes - 1 : nodes;
   const most = Math.max(0, Math.min(faulty(smallest), smallest - quorum(smallest, quorumPercent)));
   const bad = random.chance(0.8) ? most : random.between(0, most);

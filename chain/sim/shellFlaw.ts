@@ -5,6 +5,8 @@ export type ShellFlaw =
   /** A change of the validator set takes effect a height late, or a height early, at the validators with an even number. */
   | 'oldSetAfterChange'
   | 'newSetTooEarly'
+  /** Blocks that a peer sends are taken without a look at their certificates. */
+  | 'syncUnchecked'
   /** The log reports an append without having synced the file; a rename is not synced in its directory. */
   | 'syncSkipped'
   | 'directorySyncSkipped';

@@ -33,7 +33,10 @@ export class SimNode {
   #timers = new Set<string>();
   /** What was scheduled in an earlier life does not happen. */
   #life = 0;
-  #asking = false;
+  /** Heights that peers are said to have, while it waits to ask one of them. */
+  #offers = new Map<number, number>();
+  /** Votes of this life that are not durable yet. */
+  unsynced = 0;
 
   constructor(
     readonly id: number,
@@ -65,7 +68,8 @@ export class SimNode {
     this.#votes.open((records) => {
       if (life !== this.#life) return;
       this.up = true;
-      this.#asking = false;
+      this.#offers.clear();
+      this.unsynced = 0;
       this.state = restore(
         this.config,
         records.filter(({ height }) => height > this.height),
@@ -146,7 +150,11 @@ export class SimNode {
         return void this.#timers.delete(effect.id);
       case 'Persist':
         this.world.persisting(this, effect.record);
-        return this.#votes.append(effect.record, () => this.handle({ type: 'Persisted', token: effect.token }));
+        this.unsynced++;
+        return this.#votes.append(effect.record, () => {
+          this.unsynced--;
+          this.handle({ type: 'Persisted', token: effect.token });
+        });
       case 'RequestProposal':
         return this.later(1, () => this.#propose(effect.height, effect.round));
       case 'ValidateProposal':
@@ -228,14 +236,16 @@ export class SimNode {
     this.later(STATUS_EVERY_MS, () => this.#tellStatus());
   }
 
-  /** A validator that is one block behind usually decides in a moment. */
+  /** A validator that is one block behind usually decides in a moment. Not the first that spoke is asked: that could always be a liar. */
   #wantFrom(peer: number, height: number): void {
-    if (height <= this.height || this.#asking || peer >= this.world.nodes.length) return;
-    this.#asking = true;
-    this.later(SYNC_PATIENCE_MS, () => {
-      this.#asking = false;
-      if (height > this.height) this.world.transmit(this.id, peer, { kind: 'getBlocks', from: this.height + 1 });
-    });
+    if (height <= this.height || peer >= this.world.nodes.length) return;
+    if (this.#offers.size === 0) this.later(SYNC_PATIENCE_MS, () => this.#askOne());
+    this.#offers.set(peer, height);
+  }
+  #askOne(): void {
+    const ahead = [...this.#offers].filter(([, height]) => height > this.height);
+    this.#offers.clear();
+    if (ahead.length > 0) this.world.transmit(this.id, this.world.random.pick(ahead)[0], { kind: 'getBlocks', from: this.height + 1 });
   }
 
   /** Unless the power fails before. */

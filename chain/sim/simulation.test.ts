@@ -1,10 +1,12 @@
 // The simulator holds over many seeds, replays exactly, and puts named troubles of other chains to the core.
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { parseArguments } from './config.js';
 import { EventHeap } from './eventHeap.js';
 import { Random } from './random.js';
 import { runSeeds } from './runSeeds.js';
 import { scenarioOf, type Scenario } from './scenario.js';
+import { scenarioFor } from './seedRows.js';
 import { simulate, simulateWithFiles } from './simulation.js';
 import { Trace } from './trace.js';
 
@@ -46,6 +48,15 @@ describe('seeds', () => {
     },
     120_000,
   );
+
+  it('of `make sim` give every size real signatures and the real storage layer, and all but one validator changes of the set', () => {
+    const options = parseArguments([]);
+    const scenarios = Array.from({ length: options.seeds }, (_, seed) => scenarioFor(seed, options));
+    const sizesWith = (has: (scenario: Scenario) => boolean): number[] => SIZES.filter((size) => scenarios.some((one) => one.nodes === size && has(one)));
+    expect(sizesWith(({ realCrypto }) => realCrypto)).toEqual(SIZES);
+    expect(sizesWith(({ storage }) => storage === 'files')).toEqual(SIZES);
+    expect(sizesWith(({ resizes }) => resizes)).toEqual(SIZES.slice(1));
+  });
 
   it('replay exactly', () => {
     for (const seed of [3, 8, 11]) {

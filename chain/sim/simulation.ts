@@ -6,7 +6,7 @@ import { InvariantError, Invariants, type InvariantCode } from './invariants.js'
 import { Random } from './random.js';
 import { livenessBoundMs, TIMES, type Scenario } from './scenario.js';
 import type { ShellFlaw, SimFlaw } from './shellFlaw.js';
-import { allMembers, type SimBlock } from './simBlock.js';
+import { allMembers, isBlock, type SimBlock } from './simBlock.js';
 import { fakeCrypto, realCrypto, type SimCrypto } from './simCrypto.js';
 import { SimDisk } from './simDisk.js';
 import { membersAfter, SimNode, type FinalBlock, type Packet } from './simNode.js';
@@ -144,7 +144,9 @@ export class World {
   }
   isFinal(node: SimNode, { block, certificate }: FinalBlock): boolean {
     const set = this.crypto.set(membersAfter(node.chain, this.scenario.nodes));
-    return block.parent === node.head && certificate.height === block.height && this.crypto.certificateFault(set, certificate) === undefined;
+    if (block.parent !== node.head) return false;
+    if (this.isFlawed('syncUnchecked')) return true;
+    return isBlock(certificate.blockHash, block) && certificate.height === block.height && this.crypto.certificateFault(set, certificate) === undefined;
   }
 
   note(node: number, event: Event<SimBlock>): void {
@@ -158,7 +160,7 @@ export class World {
     this.trace?.line(this.#now, `n${node.id} has lost its ${blocks} blocks`);
   }
   stepped(node: SimNode): void {
-    if (this.#isCorrect(node)) this.#invariants.memory(node.id, node.state);
+    if (this.#isCorrect(node)) this.#invariants.memory(node.id, node.state, node.unsynced);
   }
   sending(node: SimNode, message: SignedMessage<SimBlock>, isDurable: boolean): void {
     if (this.#isCorrect(node)) this.#invariants.sent(node.id, message, isDurable);
