@@ -73,7 +73,7 @@ async function simulateAndReplay({ seed, samples, traces }: ModelOptions): Promi
 function replayAll(traces: ModelTrace[]): string[] {
   const different = traces.map((trace) => replayTrace(trace)).filter((text) => text !== undefined);
   const events = traces.reduce((sum, { steps }) => sum + steps.length, 0);
-  print(`core: ${traces.length} new traces of the model, ${events} events, replayed`);
+  print(`core: ${traces.length} traces of the model, ${events} events, replayed`);
   return different;
 }
 

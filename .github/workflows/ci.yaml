@@ -1,4 +1,4 @@
-# Everything a change has to pass, on a public runner; the same commands as .ci/run.
+# The checks of .ci/run on a public runner, without make test-e2e; make audit besides.
 name: ci
 on: [push, pull_request]
 permissions: { contents: read }
@@ -17,6 +17,15 @@ jobs:
       - run: sudo apt-get update
       - run: make verify lint-chart bench-scan audit
       - run: make test-unit test-integration
+  consensus:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with: { node-version: 24, cache: npm }
+      - run: make model sim
+      - run: make soak SECONDS=30
   e2e:
     runs-on: ubuntu-24.04
     timeout-minutes: 60
