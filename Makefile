@@ -2,7 +2,7 @@
 SHELL := /bin/bash
 .SHELLFLAGS := -euo pipefail -c
 .DEFAULT_GOAL := help
-.PHONY: help up down story resolver test test-unit test-ledger test-integration test-e2e test-image lint verify generate sim model bench bench-consensus bench-consensus-growth bench-ledger bench-admission bench-policy bench-scan bench-scheduling bench-receipts bench-faults bench-idle soak clean build image e2e lint-chart audit fuzz
+.PHONY: help up down story resolver test test-unit test-ledger test-integration test-e2e test-image lint verify generate sim model bench bench-consensus bench-consensus-growth bench-restart bench-ledger bench-admission bench-policy bench-scan bench-scheduling bench-receipts bench-faults bench-idle soak clean build image e2e lint-chart audit fuzz
 
 INSTALLED := node_modules/.package-lock.json
 VALIDATORS ?= 4
@@ -97,6 +97,9 @@ bench-consensus: build ## the chain alone beside CometBFT: make bench-consensus 
 
 bench-consensus-growth: build ## how the cost of a decision grows: 4 to 100 validators in the simulator, real cryptography
 	node dist/bench/consensus/growth.js
+
+bench-restart: build ## how long a validator with a large store takes to start: make bench-restart TRANSACTIONS=1000000
+	node dist/bench/restart/main.js $(TRANSACTIONS)
 
 bench-admission: build ## compare admission with no webhook, ValidatingAdmissionPolicy and Kyverno (builds Kyverno the first time)
 	node dist/bench/admission/main.js

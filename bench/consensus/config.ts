@@ -18,7 +18,7 @@ export interface BenchConfig {
   which: string;
 }
 
-const BY_SIZE: Readonly<Record<number, number[]>> = { 4: [100, 500, 1_000], 7: [100, 250, 500] };
+const BY_SIZE: Readonly<Record<number, number[]>> = { 4: [100, 500, 1_000, 1_500, 2_200], 7: [100, 250, 500, 900, 1_300] };
 
 /** Throws Error naming the variable. */
 export function readConfig(environment: NodeJS.ProcessEnv): BenchConfig {

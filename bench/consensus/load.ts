@@ -4,12 +4,12 @@ import type { ChainUnderTest } from './chainUnderTest.js';
 
 const TICK_MS = 1;
 /** For what is under way when the time is over. */
-const DRAIN_MS = 20_000;
+export const DRAIN_MS = 20_000;
 
 export interface Offered {
-  /** Milliseconds from when each operation was due to when it was seen committed. */
+  /** Milliseconds from when each operation was due to when it was seen committed; of one that failed, to the last moment at which it could have been. */
   latencies: number[];
-  /** Refused, lost, or not committed in time. */
+  /** Of those: refused, lost, or not committed in time. */
   failed: number;
   /** The first failure's words. */
   fault: string | undefined;
@@ -20,22 +20,25 @@ export async function offer(chain: ChainUnderTest, rate: number, seconds: number
   const began = performance.now();
   const warm = (seconds / 3) * 1_000;
   const end = warm + seconds * 1_000;
-  const offered: Offered = { latencies: [], failed: 0, fault: undefined };
+  /** Of those after the warm-up, by when they were due; undefined until it is committed. */
+  const took = new Map<number, number | undefined>();
+  let fault: string | undefined;
   const open = new Set<Promise<void>>();
   const launch = (due: number): void => {
+    if (due >= warm) took.set(due, undefined);
     const one = chain.commit().then(
       () => {
-        if (due >= warm) offered.latencies.push(performance.now() - began - due);
+        if (due >= warm) took.set(due, performance.now() - began - due);
       },
       (error: unknown) => {
-        offered.failed += 1;
-        offered.fault ??= (error as Error).message;
+        fault ??= (error as Error).message;
       },
     );
     open.add(one);
     void one.then(() => open.delete(one));
   };
-  for (let sent = 0, now = 0; now < end; now = performance.now() - began) {
+  // By what was sent, not by the clock: what is due while this process is held up is still offered.
+  for (let sent = 0, now = 0; (sent * 1_000) / rate < end; now = performance.now() - began) {
     for (let due = (sent * 1_000) / rate; due <= now && due < end; due = (sent * 1_000) / rate) {
       launch(due);
       sent += 1;
@@ -43,8 +46,8 @@ export async function offer(chain: ChainUnderTest, rate: number, seconds: number
     await sleep(TICK_MS);
   }
   await Promise.race([Promise.all(open), sleep(DRAIN_MS, undefined, { ref: false })]);
-  offered.failed += open.size;
-  return offered;
+  const latencies = [...took].map(([due, ms]) => ms ?? end + DRAIN_MS - due);
+  return { latencies, failed: [...took.values()].filter((ms) => ms === undefined).length, fault };
 }
 
 export interface Peak {

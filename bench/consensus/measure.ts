@@ -15,14 +15,14 @@ export async function measure(chain: ChainUnderTest, config: BenchConfig, size: 
   };
   const latencyAt = async (rate: number, label = `${rate}/s`): Promise<void> => {
     const { latencies, failed, fault } = await offer(chain, rate, config.seconds);
-    if (failed > 0) say(`${failed} of those offered at ${label} failed: ${fault ?? 'not committed in time'}`);
-    if (latencies.length === 0) return;
+    if (failed > 0) say(`${failed} of ${latencies.length} offered at ${label} failed: ${fault ?? 'not committed in time'}`);
+    note(`${label}: failed or not committed in time`, '%', (100 * failed) / latencies.length);
     for (const q of [0.5, 0.99]) note(`${label}: submitted to seen committed, p${q * 100}`, 'ms', quantile(latencies, q));
     say(`${label}: p50 ${quantile(latencies, 0.5).toFixed(1)} ms, p99 ${quantile(latencies, 0.99).toFixed(1)} ms`);
   };
-  const firstRate = config.rates(size)[0]!;
+  const [firstRate, ...rates] = config.rates(size) as [number, ...number[]];
   if (config.warmSeconds > 0) await offer(chain, firstRate, config.warmSeconds);
-  for (const rate of config.rates(size)) await latencyAt(rate);
+  await latencyAt(firstRate);
   const pids = chain.pids().filter((pid) => pid !== undefined);
   const before = pids.map(processorSeconds);
   const peak = await saturate(chain, config.inFlight, config.operations > 0 ? { operations: config.operations } : { seconds: config.seconds });
@@ -30,6 +30,7 @@ export async function measure(chain: ChainUnderTest, config: BenchConfig, size: 
   if (peak.failed > 0) say(`${peak.failed} failed at the peak: ${peak.fault}`);
   say(`peak ${peak.perSecond.toFixed(0)}/s, ${((used * 1e6) / peak.committed).toFixed(0)} µs of processor time an operation in all validators`);
   note(`peak, ${config.inFlight} under way`, 'op/s', peak.perSecond, 'higher');
+  note('at the peak: failed', '%', (100 * peak.failed) / (peak.failed + peak.committed));
   note('processor time of all validators for one operation, at the peak', 'µs', (used * 1e6) / peak.committed);
   const memory = pids.map(memoryOf);
   note(
@@ -43,8 +44,11 @@ export async function measure(chain: ChainUnderTest, config: BenchConfig, size: 
     Math.max(...memory.map(({ residentMiB }) => residentMiB)),
   );
   say(`memory ${memory.map(({ ownMiB, residentMiB }) => `${ownMiB.toFixed(0)} (${residentMiB.toFixed(0)} with mapped files)`).join(', ')} MiB`);
+  for (const rate of rates.filter((one) => one <= peak.perSecond)) await latencyAt(rate);
   const gap = await killLeader(chain, () => latencyAt(firstRate, `${firstRate}/s with one validator down`));
   note('leader killed to the next operation seen committed', 'ms', gap);
   say(`leader killed: ${gap.toFixed(0)} ms`);
+  // Last: what they leave in the mempools would weigh on every figure after them.
+  for (const rate of rates.filter((one) => one > peak.perSecond)) await latencyAt(rate);
   return figures;
 }
