@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import type { BisoPolicy, Workload } from '../../api/index.js';
-import { COMMITTED_LABELS, LABELS } from '../../api/labels.js';
+import { COMMITTED_LABELS, LABELS, PLACE_LABELS } from '../../api/labels.js';
 import { countsOperations, storageOperationsIn } from '../../operator/metering/storageOperations.js';
 import { withStory } from '../story/context.js';
 import type { Fact } from '../story/fact.js';
@@ -172,23 +172,28 @@ describe('on the live cluster', () => {
     }
   }));
 
-  it("a node's region is what its commitment attests: relabelling it leads no Restricted EU data there", () => withStory(stack, async ({ kubectl, enc }) => {
+  it.each([
+    [LABELS.region, '=US', /us-1[^\n]*(US|geographic-data-sovereignty)/],
+    // It is taken out until label and commitment agree, which the ledger may hear of after the pod.
+    [PLACE_LABELS.region, '-', /us-1[^\n]*(not ready|geographic-data-sovereignty)/],
+  ])("a node's region is what its commitment attests: relabelling it by %s leads no Restricted EU data there", (label, restored, reason) => withStory(stack, async ({ kubectl, enc }) => {
+    const name = `lured-by-${label.split('.')[0]}`;
     try {
-      await must(kubectl, ['label', 'node', 'us-1', 'topology.kubernetes.io/region=EU', '--overwrite']);
+      await must(kubectl, ['label', 'node', 'us-1', `${label}=EU`, '--overwrite']);
       const workload = parse(readFileSync('examples/50-eu-payments.yaml', 'utf8')) as Workload;
-      workload.metadata.name = 'lured';
+      workload.metadata.name = name;
       workload.spec.template.spec = { ...workload.spec.template.spec, nodeSelector: { 'kubernetes.io/hostname': 'us-1' } };
       await must(kubectl, ['apply', '-f', '-'], JSON.stringify(workload));
       const explained = await waitFor('the reason why it waits', async () => {
-        const { stdout } = await enc(['explain', 'workload/lured', '-n', 'payments']);
+        const { stdout } = await enc(['explain', `workload/${name}`, '-n', 'payments']);
         return /us-1/.test(stdout) && stdout;
       });
-      expect(explained).toMatch(/us-1[^\n]*(US|geographic-data-sovereignty)/);
-      const pods = await getJson<{ items: { spec: { nodeName?: string } }[] }>(kubectl, ['pods', '-n', 'payments', '-l', 'enc.metanode.io/workload=lured']);
+      expect(explained).toMatch(reason);
+      const pods = await getJson<{ items: { spec: { nodeName?: string } }[] }>(kubectl, ['pods', '-n', 'payments', '-l', `${LABELS.workload}=${name}`]);
       expect(pods!.items.map(({ spec }) => spec.nodeName)).toEqual([undefined]);
     } finally {
-      await kubectl(['delete', 'workload', 'lured', '-n', 'payments', '--timeout=60s']);
-      await must(kubectl, ['label', 'node', 'us-1', 'topology.kubernetes.io/region=US', '--overwrite']);
+      await kubectl(['delete', 'workload', name, '-n', 'payments', '--timeout=60s']);
+      await must(kubectl, ['label', 'node', 'us-1', `${label}${restored}`, '--overwrite']);
     }
   }));
 });
