@@ -90,12 +90,15 @@ interface Written {
 type Values = readonly string[] | Written;
 const REGULATION: Written = { syntax: /^[A-Z][A-Z0-9-]{1,31}$/, as: 'GDPR or PCI-DSS' };
 const CAPABILITY: Written = { syntax: /^(?!CAP_)[^a-z]*$/, as: 'NET_RAW, in capitals and without CAP_' };
-/** Members, and what is in lists, that have no other values than these. Without data no policy is asked, so not of what is deleted or bound. */
+const PROFILES: readonly string[] = ['RuntimeDefault', 'Localhost', 'Unconfined'];
+/** Without data no policy is asked, so not of what is deleted or bound. */
+export const OPERATIONS: readonly string[] = ['CREATE', 'UPDATE', 'CONNECT', FLOW_OPERATION];
+/** Members, and what is in lists, that have no other values than these. */
 const VALUES: Readonly<Record<string, Values>> = {
   'data.classification': CLASSIFICATIONS, 'data.sourceRegion': REGIONS, 'data.destinationRegions': REGIONS, 'data.operationType': OPERATION_TYPES, 'data.regulations': REGULATION,
   'agreements.classifications': CLASSIFICATIONS, 'agreements.regions': REGIONS, 'agreements.regulations': REGULATION,
-  'request.operation': ['CREATE', 'UPDATE', 'CONNECT', FLOW_OPERATION], 'pod.containers.kind': ['container', 'init', 'sidecar', 'ephemeral'], 'node.region': REGIONS,
-  'pod.containers.capabilitiesAdded': CAPABILITY,
+  'request.operation': OPERATIONS, 'pod.pinnedRegions': REGIONS, 'pod.containers.kind': ['container', 'init', 'sidecar', 'ephemeral'], 'node.region': REGIONS,
+  'pod.containers.capabilitiesAdded': CAPABILITY, 'pod.containers.seccompProfile': PROFILES, 'pod.containers.appArmorProfile': PROFILES, 'pod.containers.procMount': ['Default', 'Unmasked'],
   'flow.sourceRegion': REGIONS, 'flow.destinationRegion': REGIONS, 'flow.destinationClassification': CLASSIFICATIONS,
 };
 /** Of the variables of loops, what these run over. */
