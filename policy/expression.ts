@@ -7,7 +7,7 @@ import { nestingFault } from './expressionNesting.js';
 import { expressionFault, membersOf, readsAnyLabel, variablesOf, type ExpressionFault } from './expressionRules.js';
 import { firstLine, frugalRun } from './expressionRun.js';
 import { typeFault } from './expressionTypes.js';
-import { BOUNDS, contextOf, environments, type Bounds, type ExpressionInput, type ExpressionUse } from './expressionVariables.js';
+import { BOUNDS, contextOf, environments, MEMBERS, type Bounds, type ExpressionInput, type ExpressionUse } from './expressionVariables.js';
 
 export interface CompiledExpression {
   text: string;
@@ -20,6 +20,8 @@ export interface CompiledExpression {
   needsPod: boolean;
   /** Whether it may read one of these labels of the pod, which can be changed after its verdict. */
   readsAnyLabel(keys: readonly string[]): boolean;
+  /** All that it reads of the request, as `data.classification`. */
+  members(): string[];
   /** Those in force, which change without the request. */
   readsAgreements: boolean;
   /** Where it does not say what it seems to; said where a policy is taken in, as the cost is. */
@@ -48,6 +50,8 @@ function nodeNeed(tree: ASTNode): CompiledExpression['needsNode'] {
   if (members.size === 0) return null;
   return members.size === 1 && members.has('region') ? 'region' : 'node';
 }
+
+const membersRead = (tree: ASTNode): string[] => [...MEMBERS.keys(), 'agreements'].flatMap((variable) => [...membersOf(tree, variable)].map((member) => `${variable}.${member}`));
 
 /** How many times its estimate an expression may take. Facts can be somewhat larger than recorded ones, as the labels of a pod that runs. */
 const SLACK = 4;
@@ -78,7 +82,7 @@ function compile(text: string, use: ExpressionUse, functions: Functions): Compil
     const constant = variables.size === 0;
     const ofPod = [...membersOf(parsed.ast, 'pod')];
     const run = functions === 'former' ? (input: ExpressionInput): unknown => parsed(contextOf(input)) : metered(environments[use].parse(text), (bounds) => estimateCost(parsed.ast, 'whole', bounds).steps);
-    return { ok: true, expression: { text, needsNode: nodeNeed(parsed.ast), needsPod: ofPod.some((member) => member !== 'labels'), readsAnyLabel: (keys) => readsAnyLabel(parsed.ast, keys), readsAgreements: variables.has('agreements'), constant, mistake: mistakeIn(parsed.ast), whenFalse: constant && functions === 'own' ? 'it forbids everything that it matches' : `${text} does not hold`, cost: (counting, bounds) => estimateCost(parsed.ast, counting, bounds), holds: (input) => run(input) === true } };
+    return { ok: true, expression: { text, needsNode: nodeNeed(parsed.ast), needsPod: ofPod.some((member) => member !== 'labels'), readsAnyLabel: (keys) => readsAnyLabel(parsed.ast, keys), members: () => membersRead(parsed.ast), readsAgreements: variables.has('agreements'), constant, mistake: mistakeIn(parsed.ast), whenFalse: constant && functions === 'own' ? 'it forbids everything that it matches' : `${text} does not hold`, cost: (counting, bounds) => estimateCost(parsed.ast, counting, bounds), holds: (input) => run(input) === true } };
   } catch (error) {
     return refused(firstLine(error), positionOf(error));
   }

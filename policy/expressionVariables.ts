@@ -155,8 +155,8 @@ const NO_POD: PodFacts = {
   labels: {}, nodeSelector: {}, pinnedRegions: [], tolerations: [], requiredNodeAffinity: [], cpuMillis: 0, memoryBytes: 0, storageBytes: 0,
   images: [], containers: [], schedulerName: '', serviceAccount: '', hostNamespaces: false, privileged: false, priority: 0,
 };
-const NO_DATA = { classification: '', sourceRegion: '', destinationRegions: [], operationType: '', regulations: [], agreements: [] };
-const NO_FLOW: FlowFacts = { sourceRegion: '', destinationRegion: '', destinationClassification: '', encrypted: false, requestsPerSecond: 0, bytesPerSecond: 0, budget: 0, healthy: true };
+export const NO_DATA = { classification: '', sourceRegion: '', destinationRegions: [], operationType: '', regulations: [], agreements: [] };
+export const NO_FLOW: FlowFacts = { sourceRegion: '', destinationRegion: '', destinationClassification: '', encrypted: false, requestsPerSecond: 0, bytesPerSecond: 0, budget: 0, healthy: true };
 
 /** Region the pod's node is in, as far as the request decides it. */
 export function nodeRegionOf({ node, facts: { pod } }: Pick<ExpressionInput, 'node' | 'facts'>): string | undefined {

@@ -9,7 +9,7 @@ import { MAX_EXPRESSION_COST, MAX_POLICY_COST, type Counting } from './expressio
 import { firstLine } from './expressionRun.js';
 import { MEMBERS, VARIABLES, type ExpressionInput, type ExpressionUse } from './expressionVariables.js';
 
-const NO_REQUEST: ExpressionInput = {
+export const NO_REQUEST: ExpressionInput = {
   facts: {
     operation: '', time: 0, requestUid: '', user: '', cluster: null, namespace: { name: '', labels: {} },
     object: { kind: '', namespace: '', name: '', uid: '', specHash: '' }, workload: null, data: null, pod: null, guards: [],

@@ -3,8 +3,8 @@ import type { FieldError } from '../../api/fieldError.js';
 import type { BisoPolicy, Dispute, Proposal, Resource, TrafficRule } from '../../api/index.js';
 import { API_VERSION } from '../../api/labels.js';
 import { contentOf } from '../../chain/client/proposalObject.js';
+import { appliedErrors } from '../../policy/appliedErrors.js';
 import { validateApplied } from '../../policy/obligationParameters.js';
-import { validateBisoPolicy, validateTrafficRule } from '../../policy/validatePolicy.js';
 
 /** A transaction has 256 KiB. The schema counts characters, of which each may take four bytes. */
 const MOST_BYTES = 255 * 1024;
@@ -25,8 +25,7 @@ export function sizeErrors(resource: Resource): FieldError[] {
 function putErrors(kind: 'BisoPolicy' | 'TrafficRule', name: string, spec: object): FieldError[] {
   const resource = { apiVersion: API_VERSION, kind, metadata: { name }, spec } as BisoPolicy | TrafficRule;
   const shape = validateApplied(resource);
-  if (shape.length > 0) return shape;
-  return resource.kind === 'BisoPolicy' ? validateBisoPolicy(resource.spec) : validateTrafficRule(resource.spec);
+  return shape.length > 0 ? shape : appliedErrors(resource);
 }
 
 /** Of the policies and rules that it would put, as if they were applied. Not of one whose content stands: it is still voted on. */

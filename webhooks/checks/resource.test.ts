@@ -1,5 +1,5 @@
 // The five kinds at apply: what their meaning forbids is refused where it is written, and what must stay in force stays.
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import type { DisputeSpec, TrafficRuleSpec } from '../../api/index.js';
 import { sample } from '../../api/testing/samples.js';
 import { hashOfJson } from '../../chain/client/hashOfJson.js';
@@ -54,6 +54,15 @@ const asked = async (request: AdmissionRequest, context = testContext()) => {
 };
 
 describe('checkResource', () => {
+  it('refuses a policy whose expression always holds, but not the text in force, as from a backup', async () => {
+    const spec = withRequirement({ expression: 'data.sourceRegion != "EU" || data.sourceRegion != "US"' });
+    const request = resourceRequest('BisoPolicy', spec, { name: 'idle' });
+    expect((await asked(request))?.message).toContain('is true for all values of data.sourceRegion');
+    const context = testContext();
+    vi.spyOn(context.client, 'policySet').mockReturnValue({ ...policySet(), policies: [{ name: 'idle', uid: 'former', generation: 1, spec: spec as typeof sovereigntySpec }] });
+    expect((await asked(request, context))?.violations).toEqual([]);
+  });
+
   it.each<[string, string, object]>([
     ['EncCluster', 'an EncCluster', clusterSpec],
     ['BisoPolicy', 'a BisoPolicy', sovereigntySpec],

@@ -13,6 +13,7 @@ import { disputeSignatureErrors } from '../../chain/client/disputeObject.js';
 import { exceptionSignatureErrors } from '../../chain/client/exceptionSignatures.js';
 import { hashOfJson } from '../../chain/client/hashOfJson.js';
 import { proposalSignatureErrors } from '../../chain/client/proposalObject.js';
+import { appliedErrors } from '../../policy/appliedErrors.js';
 import { foreignRegions } from '../../policy/contradictions.js';
 import { requiredBy } from '../../policy/court/checkAgreements.js';
 import { emptyNodeSelectors } from '../../policy/emptyNodeSelectors.js';
@@ -22,7 +23,6 @@ import { unknownParameters, validateApplied } from '../../policy/obligationParam
 import type { PodLike } from '../../policy/pod/podLike.js';
 import { readTemplate } from '../../policy/pod/readTemplate.js';
 import type { AdmissionFacts, PolicySet, Violation } from '../../policy/types.js';
-import { validateBisoPolicy, validateTrafficRule } from '../../policy/validatePolicy.js';
 import { contradictingPolicies, invertedLimits, openedByConditions, overlappingRules, permittingRules, refusingPolicies, shadowingRules, unmeasuredConditions } from '../../policy/overlaps.js';
 import { unsentNotices } from '../../policy/unsentNotices.js';
 import { guard } from '../../policy/violation.js';
@@ -45,12 +45,12 @@ const objectOf = ({ kind, namespace, name, object, oldObject }: AdmissionRequest
 };
 
 /** What of an object its kind's meaning forbids, beyond its shape. */
-function meaningErrors(resource: Resource, old: Resource | undefined, chainId: string): FieldError[] {
+function meaningErrors(resource: Resource, old: Resource | undefined, { client }: CheckContext): FieldError[] {
+  const { chainId } = client;
   switch (resource.kind) {
     case 'BisoPolicy':
-      return validateBisoPolicy((resource as BisoPolicy).spec);
     case 'TrafficRule':
-      return validateTrafficRule((resource as TrafficRule).spec);
+      return appliedErrors(resource as BisoPolicy | TrafficRule, client.policySet());
     case 'Agreement':
       return [...otherChain((resource as Agreement).spec.terms, chainId), ...verifyAgreementSignatures((resource as Agreement).spec).errors]; // missing ones leave a draft
     case 'PolicyException':
@@ -142,7 +142,7 @@ async function questionOf(request: AdmissionRequest, context: CheckContext): Pro
   const shape = validateApplied(resource, old);
   // Its size first: the expressions of a Proposal that is too large would take seconds to compile.
   const form = shape.length > 0 ? shape : sizeErrors(resource);
-  const errors = form.length > 0 ? form : meaningErrors(resource, old, context.client.chainId);
+  const errors = form.length > 0 ? form : meaningErrors(resource, old, context);
   if (errors.length > 0) return { guards: errors.map(fieldGuard) };
   if (resource.kind === 'Dispute') return { guards: disputeGuards((resource as Dispute).spec, (old as Dispute | undefined)?.spec) };
   if ((resource.kind as Kind) === 'EncCluster') {

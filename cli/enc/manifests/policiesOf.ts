@@ -6,9 +6,9 @@ import { withDefaults } from '../../../api/defaults.js';
 import { agreementHash } from '../../../chain/client/agreementSignatures.js';
 import { exceptionSignatureErrors } from '../../../chain/client/exceptionSignatures.js';
 import { SUPPORTED_PROTOCOL } from '../../../chain/ledger/protocol/protocol.js';
+import { appliedErrors } from '../../../policy/appliedErrors.js';
 import { validateApplied } from '../../../policy/obligationParameters.js';
 import { protocolOf, type Named, type PolicySet } from '../../../policy/types.js';
-import { validateBisoPolicy, validateTrafficRule } from '../../../policy/validatePolicy.js';
 import { CliError } from '../../bpci/cliError.js';
 import type { Manifest } from './readManifests.js';
 
@@ -19,12 +19,11 @@ type PolicyKind = Exclude<Kind, 'Workload' | 'Proposal' | 'Dispute'>;
 export const isOurs = ({ apiVersion, kind }: Manifest): boolean => apiVersion === API_VERSION && (KINDS as readonly string[]).includes(kind);
 export const isPolicy = (manifest: Manifest) => isOurs(manifest) && !NO_POLICY.includes(manifest.kind);
 
-function meaningErrors(resource: Resource): FieldError[] {
+function meaningErrors(resource: Resource, base: PolicySet | undefined): FieldError[] {
   switch (resource.kind) {
     case 'BisoPolicy':
-      return validateBisoPolicy((resource as BisoPolicy).spec);
     case 'TrafficRule':
-      return validateTrafficRule((resource as TrafficRule).spec);
+      return appliedErrors(resource as BisoPolicy | TrafficRule, base);
     case 'PolicyException':
       return exceptionSignatureErrors(resource.metadata.name, withDefaults('PolicyException', resource.spec as PolicyException['spec']));
     default:
@@ -33,10 +32,10 @@ function meaningErrors(resource: Resource): FieldError[] {
 }
 
 /** Throws CliError naming file, object and field. */
-export function mustBeValid(manifest: Manifest): void {
+export function mustBeValid(manifest: Manifest, base?: PolicySet): void {
   const resource = manifest as unknown as Resource;
   const shape = validateApplied(resource);
-  const errors = shape.length > 0 ? shape : meaningErrors(resource);
+  const errors = shape.length > 0 ? shape : meaningErrors(resource, base);
   if (errors.length > 0) throw new CliError(`${manifest.file}: ${manifest.kind} ${manifest.metadata.name}: ${formatFieldErrors(errors)}`);
 }
 
@@ -65,7 +64,7 @@ function asDeployed(agreement: Named<Agreement['spec']>, base: PolicySet | undef
 export function policiesOf(manifests: readonly Manifest[], base?: PolicySet): PolicySet {
   manifests.forEach(mustBeKnown);
   const ours = manifests.filter(isPolicy);
-  ours.forEach(mustBeValid);
+  for (const manifest of ours) mustBeValid(manifest, base);
   const over = <T extends { name: string }>(before: readonly T[] | undefined, put: readonly T[]): T[] => [...(before ?? []).filter(({ name }) => !put.some((one) => one.name === name)), ...put];
   return {
     policyHeight: base?.policyHeight ?? 0,

@@ -1,0 +1,59 @@
+// What is refused at apply for always giving the same answer, and what only seems to.
+import { expect, it } from 'vitest';
+import type { BisoPolicy, BisoRule, TrafficRule } from '../api/index.js';
+import { appliedErrors } from './appliedErrors.js';
+import { aPolicy, aPolicySet, aRule, aTrafficRule, NOON } from './testing/builders.js';
+import { evaluateFlow } from './trafficLight/evaluateFlow.js';
+import { validateBisoPolicy, validateTrafficRule } from './validatePolicy.js';
+
+const said = (kind: string, spec: object) => appliedErrors({ kind, metadata: { name: 'p' }, spec } as BisoPolicy | TrafficRule).map(({ path, message }) => `${path} ${message}`);
+const ALWAYS = 'data.sourceRegion != "EU" || data.sourceRegion != "US"';
+
+it.each<[string, BisoRule['match'], BisoRule['requirement'], string?]>([
+  ['always holds', {}, { expression: ALWAYS }, 'is true for all values of data.sourceRegion'],
+  ['never holds', {}, { expression: 'node.region == "EU" && node.region == "US"' }, 'is false for all values of node.region'],
+  ['holds for all that is matched', { classifications: ['Public', 'Internal'] }, { expression: 'data.classification != "Restricted" || request.operation != "CONNECT"' }, 'is true for all that the rule matches, where data.classification is Public or Internal'],
+  ['does so beside regions', { classifications: ['Public'] }, { regions: ['EU'], expression: 'data.classification == "Public"' }],
+  ['does so but for data of Global', { sourceRegions: ['EU'] }, { expression: 'data.sourceRegion == "EU"' }],
+  ['forbids all that is matched', { operationTypes: ['Store'] }, { expression: 'data.operationType != "Store"' }],
+  ['fails in one case of many', {}, { expression: '!(data.classification == "Restricted" && data.sourceRegion == "Global" && data.operationType == "Analyze" && request.operation == "FLOW")' }],
+  ['reads a label too', {}, { expression: 'data.classification != "Public" || !("team" in pod.labels)' }],
+  ['reads the agreements too', {}, { expression: 'data.classification != "Public" || size(agreements) == 0' }],
+  ['cannot be evaluated for some, which refuses these', {}, { expression: '{"EU": true}[data.sourceRegion]' }],
+])('a requirement that %s', (_name, match, requirement, message) => {
+  const { spec } = aPolicy('p', { rules: [aRule({ match, requirement })] });
+  expect(said('BisoPolicy', spec)).toEqual(message ? [`spec.rules[0].requirement.expression ${message}`] : []);
+  expect(validateBisoPolicy(spec)).toEqual([]);
+});
+
+const unmeasured = { light: 'Red', conditions: { encrypted: true, expression: '!flow.encrypted' } } as const;
+
+it.each<[string, Parameters<typeof aTrafficRule>[1], string?]>([
+  ['is about another region', { light: 'Red', destination: { regions: ['US'] }, conditions: { expression: 'flow.destinationRegion == "APAC"' } }, 'is false for all that the rule matches, where flow.destinationRegion is US'],
+  ['is about one of all regions', { light: 'Red', destination: { regions: ['Global'] }, conditions: { expression: 'flow.destinationRegion == "APAC"' } }],
+  ['is about data of Global', { source: { regions: ['EU'] }, conditions: { expression: 'data.sourceRegion != "EU"' } }],
+  ['contradicts another', { ...unmeasured, light: 'Green' }, 'is false for all that the rule matches, where flow.encrypted is true'],
+  ['contradicts another of a Red rule', { light: 'Red', conditions: { healthy: false, expression: 'flow.healthy' } }, 'is false for all that the rule matches, where flow.healthy is false'],
+  ['is about what was not measured', unmeasured],
+  ['repeats another', { conditions: { encrypted: true, expression: 'flow.encrypted' } }],
+  ['always holds', { conditions: { expression: ALWAYS } }, 'is true for all values of data.sourceRegion'],
+])('a condition that %s', (_name, rule, message) => {
+  const { spec } = aTrafficRule('r', rule);
+  expect(said('TrafficRule', spec)).toEqual(message ? [`spec.conditions.expression ${message}`] : []);
+  expect(validateTrafficRule(spec)).toEqual([]);
+});
+
+it('a Red rule for what is encrypted and is not closes what was not measured', () => {
+  const end = { region: 'EU', classification: null, namespace: { name: 'shop', labels: {} }, labels: {} };
+  const flow = { decisionId: 'd', time: NOON, requester: 'r', data: { classification: 'Public' as const, operationType: 'Transfer', regulations: [], agreements: [] }, source: end, destination: end };
+  const light = (encrypted: boolean | null) =>
+    evaluateFlow(aPolicySet({ rules: [aTrafficRule('r', unmeasured)] }), { ...flow, live: { encrypted, requestsPerSecond: null, bytesPerSecond: null, budget: null, healthy: null } }).flows[0]!.light;
+  expect([true, false, null].map(light)).toEqual(['Green', 'Green', 'Red']);
+});
+
+it('stops trying when a policy has had its share', () => {
+  const expression = `${ALWAYS} || data.classification + data.operationType == ""`;
+  const found = said('BisoPolicy', aPolicy('p', { rules: Array.from({ length: 64 }, (_, i) => aRule({ name: `r${i}`, requirement: { expression } })) }).spec);
+  expect(found.length).toBeGreaterThan(0);
+  expect(found.length).toBeLessThan(10);
+});
