@@ -12,6 +12,9 @@ import { agreementDeploy, clusterPut, nodeCommit, nodeReport, podFacts, rulePut 
 import { TestChain } from '../chain/ledger/testing/testChain.js';
 import { testGenesis } from '../chain/ledger/testing/testGenesis.js';
 import { stateKeys, type Genesis, type NodeRecord, type Payloads } from '../chain/types.js';
+import { aPolicySet, euOnly, NOON, someFacts } from '../policy/testing/builders.js';
+import { judge } from './enforcement/judge.js';
+import { RunningPods } from './enforcement/runningPods.js';
 import { createInformers } from './informers.js';
 import { PodBooks } from './ledger/podBooks.js';
 import { LostNodes } from './node/lostNodes.js';
@@ -37,6 +40,25 @@ it('is stopped again without keeping others from hearing of the cluster', async 
   await former.stop();
   await informers.nodes.start();
   expect(heard).toHaveBeenCalledTimes(1);
+});
+
+it('tells the results of policies while it leads, and leaves those of the next one alone', async () => {
+  const client = new MemoryChain(new TestChain());
+  const api = clusterWith(RESOURCES.Node.collection, { metadata: { name: 'eu-1', uid: 'u', resourceVersion: '1' } });
+  const [logger, metrics] = [silentLogger(), createMetrics()];
+  const lead = () => new Operator({ api, client, genesis: client.ledger.genesis, logger, metrics, informers: createInformers(api, logger, metrics), books: new PodBooks(client, logger), identity: 'one' });
+  const judgement = judge(aPolicySet({ policies: [euOnly] }), { facts: someFacts(), region: 'US', time: NOON });
+  const spies = [vi.spyOn(RunningPods.prototype, 'all').mockReturnValue([{ metadata: { uid: 'p' } } as Pod]), vi.spyOn(RunningPods.prototype, 'judged').mockReturnValue({ pod: 'p', judgement })];
+  onTestFinished(() => spies.forEach((spy) => spy.mockRestore()));
+  const fails = async () => /kind="BisoPolicy".*result="fail"} 1/.test(await metrics.registry.getSingleMetricAsString('enc_operator_policy_results'));
+  const former = lead();
+  expect(await fails()).toBe(true);
+  await former.stop();
+  expect(await fails()).toBe(false);
+  const next = lead();
+  onTestFinished(() => next.stop());
+  await former.stop();
+  expect(await fails()).toBe(true);
 });
 
 it('places pods that wait first when it takes over: the ledger is asked about each of the others of which it has listed no decision', async () => {

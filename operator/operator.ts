@@ -15,6 +15,7 @@ import type { ClusterDns } from './enforcement/clusterDns.js';
 import { EnforcementWatch } from './enforcement/enforcementWatch.js';
 import { HiddenPodWatch } from './enforcement/hiddenPodWatch.js';
 import { NodeRegions } from './enforcement/nodeRegions.js';
+import { policyResults } from './enforcement/policyResults.js';
 import { RunningPods } from './enforcement/runningPods.js';
 import { catchUpInformers, type Informers } from './informers.js';
 import { Journal } from './journal/journal.js';
@@ -152,6 +153,7 @@ export class Operator {
       dns,
       now,
     });
+    metrics.watchPolicyResults(() => policyResults(this.#running, client.policySet()));
     const turned = () => {
       this.#controllers.waiting.somethingChanged();
       for (const { addAll } of [this.#controllers.agreements, this.#controllers.policyExceptions]) addAll();
@@ -217,7 +219,10 @@ export class Operator {
     this.#feed.stop();
     this.#services.stop();
     // Once: one that was still starting is stopped again, and another may lead and listen by then.
-    if (!this.#stopped) for (const informer of this.#informers.all) informer.dropListeners();
+    if (!this.#stopped) {
+      for (const informer of this.#informers.all) informer.dropListeners();
+      this.options.metrics.watchPolicyResults(undefined);
+    }
     this.#stopped = true;
     await Promise.all(this.#controllers.all.map((controller) => controller.stop()));
     await this.#journal.stop();

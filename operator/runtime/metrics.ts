@@ -1,8 +1,15 @@
-// The operator's Prometheus metrics; labels are controllers, results and codes only, never object names.
+// The operator's Prometheus metrics; labels are controllers, results, codes and the ledger's policies, never names that a tenant gives.
 import { Counter, Gauge, Histogram, Registry } from 'prom-client';
 import { collectProcessMetrics } from '../../api/processMetrics.js';
 
 const SECONDS = [0.001, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30];
+
+export interface PolicyResult {
+  kind: string;
+  policy: string;
+  result: string;
+  pods: number;
+}
 
 export function createMetrics() {
   const registry = new Registry();
@@ -29,8 +36,20 @@ export function createMetrics() {
       for (const [kind, count] of leftAside()) this.inc({ kind }, count);
     },
   });
+  let policyResults: (() => PolicyResult[]) | undefined;
+  new Gauge({
+    name: 'enc_operator_policy_results',
+    help: 'Running pods by their gravest result for a policy, rule or agreement, as in PolicyReports: fail, warn, skip, pass. What is none of those on the ledger has no name. Only the leader has series.',
+    labelNames: ['kind', 'policy', 'result'],
+    registers,
+    collect() {
+      this.reset();
+      for (const { pods, ...labels } of policyResults?.() ?? []) this.set(labels, pods);
+    },
+  });
   return {
     registry,
+    watchPolicyResults: (count: typeof policyResults) => void (policyResults = count),
     watchLeftAside: (count: typeof leftAside) => void (leftAside = count),
     watchQueue: (controller: string, length: () => number) => void queues.set(controller, length),
     passes: new Counter({
