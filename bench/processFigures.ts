@@ -29,6 +29,14 @@ export function cachedMiB(pid: number, fileName: string): number {
   return mappings.filter((one) => one.includes(`/${fileName}\n`)).reduce((sum, one) => sum + Number(/^Pss:\s+(\d+) kB/m.exec(one)![1]) / 1024, 0);
 }
 
+/** What `work` gives, the processor time that this process took meanwhile, and its resident memory after it. */
+export async function withCost<T>(work: () => T | Promise<T>): Promise<{ result: T; cpuMs: number; residentMiB: number }> {
+  const before = process.cpuUsage();
+  const result = await work();
+  const { user, system } = process.cpuUsage(before);
+  return { result, cpuMs: (user + system) / 1_000, residentMiB: process.memoryUsage.rss() / 2 ** 20 };
+}
+
 /** Seconds of all its threads since it began, in user and system mode. */
 export function processorSeconds(pid: number): number {
   const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');

@@ -89,11 +89,11 @@ export interface Parts {
 }
 
 /** A report is read by people: what changes meanwhile is in the same one. */
-const REPORT_AFTER_MS = 1_000;
+export const REPORT_AFTER_MS = 1_000;
 /** A Workload's status and report name its pods, and change with each: written every time, they would take most of the API server's time. */
 const SHOWN_AFTER_MS = { each: 50, most: 5_000 };
 /** Each of the scheduler's has one placement under way. Without a limit, busy validators answer too late, and everything is asked twice. Those of nodes, enforcement and networks mostly wait for receipts: few would have a block made for each handful, and a cordon wait behind all other nodes. */
-const WORKERS = { resource: 4, workload: 8, node: 48, scheduler: 256, enforcement: 48, networks: 32, notices: 16 };
+export const WORKERS = { resource: 4, workload: 8, node: 48, scheduler: 256, enforcement: 48, networks: 32, notices: 16 };
 /** Whoever takes no notices is asked again after seconds, then after minutes. */
 const NOTICE_BACKOFF = { baseMs: 1_000, maxMs: 60_000 };
 /** What was taken meanwhile is written down together. */

@@ -49,6 +49,21 @@ it.each([['an earlier', '01', 2], ['a later', '03', 0]])('beside %s pod, made on
   expect([failures()[0], failures().at(-1)]).toEqual([2, expected]);
 });
 
+it('is one of 100 that are written at once, and of 50 a second after that', async () => {
+  vi.useFakeTimers({ toFake: ['setTimeout', 'performance'] });
+  onTestFinished(() => void vi.useRealTimers());
+  const { reconciler, running, written } = violating();
+  const pod = running.get('p')!;
+  await vi.advanceTimersByTimeAsync(60_000);
+  for (let i = 0; i < 300; i++) {
+    running.put({ ...pod, metadata: { ...pod.metadata, uid: `p${i}`, labels: { [LABELS.workload]: `shop${i}` } } });
+    running.setJudged(`p${i}`, running.judged('p'));
+    void reconciler.reconcile(`${KEY}${i}`);
+  }
+  const after = async (ms: number) => (await vi.advanceTimersByTimeAsync(ms), written.length);
+  expect([await after(0), await after(1_000), await after(3_000)]).toEqual([100, 150, 300]);
+});
+
 it('is written again, at once and a minute later, after a write whose answer was lost', async () => {
   const { reconciler, failures, api, running } = violating();
   const failing = running.judged('p')!;

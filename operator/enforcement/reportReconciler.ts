@@ -26,6 +26,9 @@ const LATE_MS = 60_000;
 /** Reports are not watched, and may be all that tells of a violation. To write the same again changes nothing in etcd. */
 const REWRITE_MS = 600_000;
 
+/** One policy can change all reports, which would then be written as fast as etcd takes them. */
+const WRITES = { atOnce: 100, everyMs: 20 };
+
 const again = (againMs: number) => (Number.isFinite(againMs) ? { againMs } : {});
 
 /** Not by the controller, which a pod may have made up: the report would be collected as garbage. The oldest, for these change least. */
@@ -48,6 +51,8 @@ export class ReportReconciler implements Reconciler {
   readonly #without = new Set<string>();
   readonly #doubted = boundedCache<true>(10_000, { ttl: LATE_MS });
   #listed: Promise<Set<string> | undefined> | undefined;
+  /** When the last write would be due if none went at once. */
+  #dueAt = -Infinity;
 
   constructor(
     private readonly api: KubeApi,
@@ -125,6 +130,7 @@ export class ReportReconciler implements Reconciler {
 
   async #put(report: PolicyReport, onlyIfThere: boolean): Promise<boolean> {
     const { name, namespace } = report.metadata;
+    await this.#turn();
     try {
       await (onlyIfThere ? this.api.patch(RESOURCES.PolicyReport.path(name, namespace), 'application/merge-patch+json', report) : serverSideApply(this.api, RESOURCES.PolicyReport, report));
       return true;
@@ -132,6 +138,13 @@ export class ReportReconciler implements Reconciler {
       if (isKubeError(error, 'NotFound')) return false;
       throw error;
     }
+  }
+
+  async #turn(): Promise<void> {
+    const now = performance.now();
+    this.#dueAt = Math.max(now, this.#dueAt) + WRITES.everyMs;
+    const waitMs = this.#dueAt - now - WRITES.atOnce * WRITES.everyMs;
+    if (waitMs > 0) await new Promise((resolve) => setTimeout(resolve, waitMs));
   }
 
   /** namespace/name of the reports that earlier leaders made; undefined where that fails, and each pod's is looked for. */
