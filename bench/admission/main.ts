@@ -6,7 +6,7 @@ import { until } from '../../chain/node/testing/processSet.js';
 import { LABELS } from '../../api/labels.js';
 import { startHollow } from '../hollow/startHollow.js';
 import { memoryOf, processorSeconds } from '../processFigures.js';
-import { writeTable, type Measured } from './table.js';
+import { writeTable, type Measured, type Used } from './table.js';
 import { startKyverno } from './kyverno.js';
 import { NAMESPACE, PodClient } from './load.js';
 import { startOurs } from './ours.js';
@@ -23,14 +23,19 @@ const log = (text: string) => console.log(`bench-admission: ${text}`);
 
 const sum = (pids: readonly number[], of: (pid: number) => number): number => pids.reduce((all, pid) => all + of(pid), 0);
 
+/** Gives what these processes have used from now until it is asked. */
+function meter(pids: readonly number[]): () => Used {
+  const before = sum(pids, processorSeconds);
+  return () => ({ cpuSeconds: sum(pids, processorSeconds) - before, residentMiB: sum(pids, (pid) => memoryOf(pid).residentMiB) });
+}
+
 async function measure(what: string, pods: PodClient, refusing: boolean, pids: readonly number[]): Promise<Measured[]> {
   await pods.create(WARM_UP, 4, refusing);
   const measured: Measured[] = [];
   for (const clients of CLIENTS) {
-    const before = sum(pids, processorSeconds);
+    const [apiServer, deciders] = [meter([plane.apiServerPid]), meter(pids)];
     const { took, seconds } = await pods.create(CREATES, clients, refusing);
-    const cpuSeconds = sum(pids, processorSeconds) - before;
-    measured.push({ what, clients, took, seconds, cpuSeconds, residentMiB: sum(pids, (pid) => memoryOf(pid).residentMiB) });
+    measured.push({ what, clients, took, seconds, apiServer: apiServer(), deciders: pids.length > 0 ? deciders() : undefined });
     log(`${what}, ${clients} clients: ${Math.round(took.length / seconds)} creates/s`);
   }
   await pods.clear();
@@ -75,12 +80,18 @@ try {
   }
   if (!only || only.includes('ours')) {
     const ours = await startOurs(kubectl, { kubeconfig: plane.kubeconfig, folder: plane.folder });
+    const measureOurs = async (count: number, more = '') => {
+      await until('the rule to be in force', () => pods.refuses());
+      all.push(...(await measure(`ours, ${count} ${count === 1 ? 'policy' : 'policies'}${more}`, pods, true, ours.pids())));
+    };
     try {
       for (const count of POLICIES) {
         await ours.policies(count);
-        await until('the rule to be in force', () => pods.refuses());
-        all.push(...(await measure(`ours, ${count} ${count === 1 ? 'policy' : 'policies'}`, pods, true, [ours.webhookPid, ...ours.validatorPids])));
+        await measureOurs(count);
       }
+      await ours.twoReplicas();
+      await measureOurs(POLICIES.at(-1)!, ', 2 replicas');
+      log(`the replicas gave ${(await ours.answers()).join(' and ')} answers, those of the warm-up among them`);
     } finally {
       await ours.stop();
     }

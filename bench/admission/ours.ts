@@ -1,5 +1,6 @@
-// Four live validators and one webhook server before a bare API server, with as many policies in force as are asked for.
+// Four live validators and one webhook server, or two, before a bare API server, with as many policies in force as are asked for.
 import { spawn, type ChildProcess } from 'node:child_process';
+import { once } from 'node:events';
 import path from 'node:path';
 import { withDefaults } from '../../api/defaults.js';
 import type { EncClusterSpec } from '../../api/index.js';
@@ -7,6 +8,7 @@ import { createChainClient } from '../../chain/client/chainClient.js';
 import type { ChainClient } from '../../chain/client/types.js';
 import { freePorts } from '../../chain/node/testing/freePorts.js';
 import { ProcessSet, until } from '../../chain/node/testing/processSet.js';
+import { Balancer } from '../../e2e/faults/balancer.js';
 import { checkout } from '../../e2e/stack/layout.js';
 import { must, type Kubectl } from '../../e2e/stack/kubectl.js';
 import { writeServiceAccountKubeconfig } from '../../e2e/stack/serviceAccountKubeconfig.js';
@@ -20,11 +22,20 @@ const cluster = withDefaults('EncCluster', {
 } as EncClusterSpec);
 
 export interface Ours {
-  webhookPid: number;
-  validatorPids: number[];
+  /** Of webhook servers and validators. */
+  pids(): number[];
+  /** Puts two webhook servers behind the address of the one. */
+  twoReplicas(): Promise<void>;
+  /** How many each webhook server has given. */
+  answers(): Promise<number[]>;
   /** Puts policies on the chain until so many are in force there and in the webhook's eyes. */
   policies(count: number): Promise<void>;
   stop(): Promise<void>;
+}
+
+async function answersAt(metricsUrl: string): Promise<number> {
+  const text = await (await fetch(metricsUrl)).text();
+  return [...text.matchAll(/^enc_webhook_answers_total\{.*\} (\d+)$/gm)].reduce((sum, [, count]) => sum + Number(count), 0);
 }
 
 export async function startOurs(kubectl: Kubectl, { kubeconfig, folder }: { kubeconfig: string; folder: string }): Promise<Ours> {
@@ -53,24 +64,38 @@ export async function startOurs(kubectl: Kubectl, { kubeconfig, folder }: { kube
     await put(client, 'sovereignty', ownPolicy);
   });
   let inForce = 1;
-  const [port, metricsPort] = await freePorts(2);
-  const flags = {
-    kubeconfig: own,
-    'chain-endpoints': endpoints.join(','),
-    genesis: path.join(set.dataDir, 'genesis.json'),
-    key: path.join(set.dataDir, 'keys/webhook.key'),
-    port,
-    'metrics-port': metricsPort,
-    register: `https://127.0.0.1:${port}`,
-    'state-dir': path.join(folder, 'webhooks'),
-    'log-level': 'warn',
+  const [address, ...behind] = (await freePorts(3)) as [number, number, number];
+  const replicas: { child: ChildProcess; ended: Promise<unknown>; metricsUrl: string }[] = [];
+  let balancer: Balancer | undefined;
+  /** One after the other: the first makes the certificate that all serve. */
+  const startReplica = async (port: number) => {
+    const [metricsPort] = await freePorts(1);
+    const flags = {
+      kubeconfig: own,
+      'chain-endpoints': endpoints.join(','),
+      genesis: path.join(set.dataDir, 'genesis.json'),
+      key: path.join(set.dataDir, 'keys/webhook.key'),
+      port,
+      'metrics-port': metricsPort,
+      register: `https://127.0.0.1:${address}`,
+      'state-dir': path.join(folder, 'webhooks'),
+      'log-level': 'warn',
+    };
+    const program = path.join(checkout, 'dist/webhooks/main.js');
+    const child = spawn(process.execPath, [...profile, program, ...Object.entries(flags).flatMap(([flag, value]) => [`--${flag}`, String(value)])], { stdio: 'ignore' });
+    replicas.push({ child, ended: once(child, 'exit'), metricsUrl: `http://127.0.0.1:${metricsPort}/metrics` });
+    await until('the webhooks to be ready', async () => (await fetch(`http://127.0.0.1:${metricsPort}/readyz`)).ok);
   };
-  const program = path.join(checkout, 'dist/webhooks/main.js');
-  const webhooks: ChildProcess = spawn(process.execPath, [...profile, program, ...Object.entries(flags).flatMap(([flag, value]) => [`--${flag}`, String(value)])], { stdio: 'ignore' });
-  await until('the webhooks to be ready', async () => (await fetch(`http://127.0.0.1:${metricsPort}/readyz`)).ok);
+  const stopReplicas = () => Promise.all(replicas.splice(0).map(({ child, ended }) => (child.kill('SIGTERM'), ended)));
+  await startReplica(address);
   return {
-    webhookPid: webhooks.pid!,
-    validatorPids: set.all.map((index) => set.pid(index)),
+    pids: () => [...replicas.map(({ child }) => child.pid!), ...set.all.map((index) => set.pid(index))],
+    async twoReplicas() {
+      await stopReplicas();
+      balancer = await Balancer.listen(address, behind);
+      for (const port of behind) await startReplica(port);
+    },
+    answers: () => Promise.all(replicas.map(({ metricsUrl }) => answersAt(metricsUrl))),
     async policies(count) {
       await asOperator(async (client) => {
         while (inForce < count) {
@@ -82,9 +107,8 @@ export async function startOurs(kubectl: Kubectl, { kubeconfig, folder }: { kube
       });
     },
     async stop() {
-      const ended = new Promise<void>((resolve) => webhooks.once('exit', () => resolve()));
-      webhooks.kill('SIGTERM');
-      await ended;
+      await stopReplicas();
+      await balancer?.close();
       await set.kill('SIGTERM', ...set.all);
       await set.destroy();
       for (const kind of ['validatingwebhookconfigurations', 'mutatingwebhookconfigurations', 'mutatingadmissionpolicybindings', 'mutatingadmissionpolicies']) await must(kubectl, ['delete', kind, '--all']);

@@ -6,6 +6,7 @@ import { evaluate } from '../../policy/evaluate.js';
 import { evaluateFlow, type FlowRequest } from '../../policy/trafficLight/evaluateFlow.js';
 import type { AdmissionFacts, Named, PolicySet } from '../../policy/types.js';
 import { aPolicy, aPolicySet, aRule, aTrafficRule, someFacts } from '../../policy/testing/builders.js';
+import { withCost } from '../processFigures.js';
 import { quantile } from '../results.js';
 
 const SIZES = [1, 50, 500];
@@ -71,14 +72,16 @@ async function paced(decide: () => void): Promise<Figures> {
 const shown = ({ mean, p50, p99, max }: Figures) => [mean, p50, p99, max].map((value) => value.toFixed(4).padStart(9)).join(' ');
 
 async function main(): Promise<void> {
-  const results: Record<string, Figures & { firstMs?: number }> = {};
+  const results: Record<string, Figures & { firstMs: number; cpuMs: number; residentMiB: number }> = {};
   const measure = async (name: string, set: PolicySet, decide: (set: PolicySet) => void, run: (decide: () => void) => Figures | Promise<Figures>) => {
     const firstMs = timed(() => decide(set));
-    const figures = await run(() => decide(set));
-    results[name] = { ...figures, firstMs };
-    console.log(`${name.padEnd(58)} ${shown(figures)} ${firstMs.toFixed(3).padStart(9)}`);
+    let decisions = 0;
+    const { result: figures, cpuMs: allMs, residentMiB } = await withCost(() => run(() => ((decisions += 1), decide(set))));
+    const cpuMs = allMs / decisions;
+    results[name] = { ...figures, firstMs, cpuMs, residentMiB };
+    console.log(`${name.padEnd(58)} ${shown(figures)} ${[firstMs.toFixed(3), cpuMs.toFixed(4), residentMiB.toFixed(0)].map((text) => text.padStart(9)).join(' ')}`);
   };
-  console.log(`${'ms'.padEnd(58)} ${['mean', 'p50', 'p99', 'max', 'first'].map((word) => word.padStart(9)).join(' ')}`);
+  console.log(`${'ms'.padEnd(58)} ${['mean', 'p50', 'p99', 'max', 'first', 'CPU', 'MiB'].map((word) => word.padStart(9)).join(' ')}`);
   for (const size of SIZES) {
     const few = aPolicySet({ policies: policies(size, 1), rules: rules(size) });
     await measure(`policy evaluation, ${size} policies and rules, 1 matches`, few, (set) => void evaluate(set, facts()), asFastAsItGoes);
@@ -88,11 +91,9 @@ async function main(): Promise<void> {
   await measure('policy evaluation, 500 policies, all match', all, (set) => void evaluate(set, facts()), (decide) => figuresOf(Array.from({ length: 500 }, () => timed(decide))));
   const busy = aPolicySet({ policies: policies(500, 1), rules: rules(500) });
   await measure(`traffic light, 500 policies and rules, at ${PER_SECOND}/s for ${SECONDS} s`, busy, (set) => void evaluateFlow(set, flow()), paced);
-  const { rss } = process.memoryUsage();
-  const { user, system } = process.cpuUsage();
-  console.log(`resident memory ${(rss / 2 ** 20).toFixed(0)} MiB, processor time ${((user + system) / 1e6).toFixed(1)} s`);
+  console.log('CPU: processor ms for one decision; in the last row also for the busy wait until it is due. MiB: resident after the row.');
   mkdirSync('bench/results', { recursive: true });
-  writeFileSync('bench/results/policy.json', `${JSON.stringify({ node: process.version, rss, results }, null, 2)}\n`);
+  writeFileSync('bench/results/policy.json', `${JSON.stringify({ node: process.version, results }, null, 2)}\n`);
 }
 
 await main();

@@ -29,6 +29,7 @@ export interface ControlPlane {
   server: string;
   /** Logs, keys and data; removed by stop(). */
   folder: string;
+  apiServerPid: number;
   stop(): Promise<void>;
 }
 
@@ -58,6 +59,10 @@ class Child {
     closeSync(log);
   }
 
+  get pid(): number {
+    return this.#process.pid!;
+  }
+
   async ready(probe: () => Promise<boolean>): Promise<void> {
     await eventually(
       this.name,
@@ -78,7 +83,7 @@ class Child {
   }
 }
 
-async function start(folder: string, binaries: Record<string, string>, pki: Pki, options: ControlPlaneOptions, children: Child[]): Promise<string> {
+async function start(folder: string, binaries: Record<string, string>, pki: Pki, options: ControlPlaneOptions, children: Child[]): Promise<Pick<ControlPlane, 'server' | 'apiServerPid'>> {
   const begin = (name: string, arguments_: string[]) => {
     const child = new Child(name, binaries[name]!, arguments_, path.join(folder, `${name}.log`));
     children.push(child);
@@ -104,7 +109,7 @@ async function start(folder: string, binaries: Record<string, string>, pki: Pki,
     ]);
     await manager.ready(() => controllerIsHealthy(managerPort));
   }
-  return server;
+  return { server, apiServerPid: apiServer.pid };
 }
 
 async function attempt(binaries: Record<string, string>, options: ControlPlaneOptions): Promise<ControlPlane> {
@@ -116,10 +121,10 @@ async function attempt(binaries: Record<string, string>, options: ControlPlaneOp
   };
   try {
     const pki = await ensurePki(path.join(folder, 'pki'));
-    const server = await start(folder, binaries, pki, options, children);
+    const { server, apiServerPid } = await start(folder, binaries, pki, options, children);
     const kubeconfig = path.join(folder, 'kubeconfig');
     writeFileSync(kubeconfig, kubeconfigFor(pki, 'admin', server), { mode: 0o600 });
-    return { kubeconfig, binDir: path.dirname(binaries.kubectl!), server, folder, stop };
+    return { kubeconfig, binDir: path.dirname(binaries.kubectl!), server, folder, apiServerPid, stop };
   } catch (error) {
     await stop();
     throw error;
