@@ -1,7 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { canonicalJson } from '../../crypto/canonicalJson.js';
-import { firstDifference, sameJson } from './firstDifference.js';
+import { sameJson } from '../../api/sameJson.js';
+import { firstDifference } from './firstDifference.js';
 
 const leaf = fc.oneof(fc.constantFrom<unknown>(null, true, false, 0, 1, '', 'a'), fc.nat(3));
 const value = fc.letrec((tie) => ({

@@ -5,7 +5,7 @@ import type { EndpointPayloads, EndpointRecord, LoadBalancingDecision, ServiceEn
 import { endpointMessage } from '../../signedMessages.js';
 import { stateKeys, type NodeRecord, type ObjectReference } from '../../types.js';
 import { watchFailover, watchHealthCheck } from '../court/serviceLevels.js';
-import { sameJson } from '../firstDifference.js';
+import { sameJson } from '../../../api/sameJson.js';
 import { isRemoved, mustBeAnother, mustNotBeRemoved } from '../governance/removals.js';
 import { Refusal } from '../ledgerError.js';
 import { mustOwn } from '../nodes/nodeOwner.js';

@@ -2,7 +2,7 @@
 import { formatAmount, parseAmount } from '../../../api/amounts.js';
 import { LABELS } from '../../../api/labels.js';
 import { stateKeys, type AccountRecord, type NodeCommitment, type NodeRecord } from '../../types.js';
-import { sameJson } from '../firstDifference.js';
+import { sameJson } from '../../../api/sameJson.js';
 import { mustBeAnother, mustNotBeRemoved } from '../governance/removals.js';
 import { mustBeIdentified } from '../identity/identity.js';
 import { Refusal } from '../ledgerError.js';

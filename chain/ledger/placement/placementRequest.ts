@@ -1,6 +1,6 @@
 // Decides where an admitted pod runs, or records why it waits (agreement 1.1).
 import { stateKeys, type AdmissionRecord, type SchedulingDecision, type WaitingRecord } from '../../types.js';
-import { sameJson } from '../firstDifference.js';
+import { sameJson } from '../../../api/sameJson.js';
 import { payerOf } from '../fees/tenants.js';
 import { Refusal } from '../ledgerError.js';
 import { applied, type BlockContext, type Effect, type Operation } from '../operation.js';

@@ -1,7 +1,7 @@
 // Detects, hour by hour and from chain data alone, that a cluster cannot go on (agreement 11.1, involuntary termination).
 import { HOUR_MS } from '../../../api/durations.js';
 import type { ClusterWatch, HourRecord } from '../../economyTypes.js';
-import { sameJson } from '../firstDifference.js';
+import { sameJson } from '../../../api/sameJson.js';
 import type { BlockContext } from '../operation.js';
 import { protocolAt } from '../protocol/protocol.js';
 import { hourOf } from '../rewards/participants.js';

@@ -1,6 +1,6 @@
 // Workloads: registered before their pods exist, moved through their lifecycle by consensus (agreement 1.3).
 import { stateKeys, type ObjectReference, type WorkloadRecord, type WorkloadRegistration } from '../../types.js';
-import { sameJson } from '../firstDifference.js';
+import { sameJson } from '../../../api/sameJson.js';
 import { Refusal } from '../ledgerError.js';
 import { applied, type Effect, type Operation, type OperationTable } from '../operation.js';
 import { findMember } from '../policySet/policySet.js';
