@@ -6,13 +6,17 @@ import path from 'node:path';
 import { performance } from 'node:perf_hooks';
 import { SparseMerkleTree } from '../../crypto/sparseMerkleTree.js';
 import { sha256Hex } from '../../crypto/hash.js';
+import { headerHash } from '../../receipts/headerHash.js';
 import { MerkleFrontier } from '../../receipts/merkle/merkleFrontier.js';
+import { validatorsHash } from '../../receipts/validatorSet.js';
+import { loadValidatorKeys } from '../../chain/client/keyFile.js';
 import { genesisHash, genesisHeader, genesisState } from '../../chain/ledger/genesis.js';
 import { homeFiles, loadGenesis } from '../../chain/node/config.js';
 import type { NodeStatus } from '../../chain/node/api/context.js';
 import { BlockStore } from '../../chain/node/storage/blockStore.js';
 import { bpci, BPCI } from '../../chain/node/testing/processSet.js';
 import { testBlock } from '../../chain/node/testing/testBlocks.js';
+import { testCertificate } from '../../chain/node/testing/testChain.js';
 import { memoryOf } from '../processFigures.js';
 
 const PER_BLOCK = 2_000;
@@ -31,6 +35,8 @@ function record(index: number): [string, string] {
 async function fill(): Promise<number> {
   const genesis = loadGenesis(homeFiles(home).genesis);
   mkdirSync(homeFiles(home).blocks, { recursive: true });
+  const set = genesis.validatorSet;
+  const keys = set.validators.map(({ address }) => loadValidatorKeys(homeFiles(path.join(dataDir, address)).key));
   const state = [...genesisState(genesis)];
   const store = await BlockStore.open(homeFiles(home).blocks, { chainId: genesis.chainId, genesisHash: genesisHash(genesis), header: genesisHeader(genesis), state });
   let tree = SparseMerkleTree.fromEntries(state);
@@ -41,8 +47,10 @@ async function fill(): Promise<number> {
     const changes = Array.from({ length: Math.floor((records * height) / blocks) - from }, (_, i) => record(from + i));
     tree = tree.update(changes);
     const block = testBlock(height, Math.min(PER_BLOCK, transactions - (height - 1) * PER_BLOCK), log);
-    const header = { ...block.header, chainId: genesis.chainId, stateRoot: tree.rootHex, previousHash: sha256Hex(String(height)) };
-    await store.commit({ block: { ...block, header }, state: changes });
+    const header = { ...block.header, chainId: genesis.chainId, stateRoot: tree.rootHex, previousHash: sha256Hex(String(height)), validatorsHash: validatorsHash(set) };
+    // A start verifies that of the head.
+    const certificate = height === blocks ? testCertificate({ chainId: genesis.chainId, set, keys }, height, headerHash(header)) : block.certificate;
+    await store.commit({ block: { ...block, header, certificate }, state: changes });
   }
   store.opened();
   await store.close();

@@ -1,9 +1,13 @@
 // The head moves by executed and certified blocks only, comes back after a restart, and a replay from genesis gives the same.
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
+import { open } from 'lmdb';
 import { describe, expect, it } from 'vitest';
 import { headerHash } from '../../receipts/headerHash.js';
 import type { FinalisedBlock } from '../types.js';
 import { ChainState } from './chainState.js';
 import { replayChain } from './replayChain.js';
+import type { StoredHeader } from './storage/blockStore.js';
 import { temporaryDirectory } from './testing/temporaryDirectory.js';
 import { testCertificate, testChain, testReport, testTransaction } from './testing/testChain.js';
 
@@ -36,6 +40,25 @@ describe('ChainState', () => {
     expect(await replayChain(network.genesis, blocks)).toEqual({ height: 3, transactions: 23, stateRoot: header.stateRoot, logSize: 23, logRoot: header.logRoot });
     await again.store.close();
     await other.store.close();
+  });
+
+  const later = ({ header, certificate }: StoredHeader): StoredHeader => ({ header: { ...header, timestamp: header.timestamp + 1 }, certificate });
+  it.each([
+    ['another time', [1, 0], later, /block 2: the certificate is for block/],
+    ['another time, before the first block', [], later, /block 0: it is not that of the genesis/],
+    ['no certificate', [1], (head: StoredHeader) => ({ ...head, certificate: null }), /block 1: certificate /],
+    ['a damaged signature', [1], (head: StoredHeader) => ({ ...head, certificate: { ...head.certificate!, signature: 'ab'.repeat(96) } }), /block 1: the certificate's signature/],
+  ])('refuses a stored head with %s, and leaves the store as it is', async (_, sizes, damage, message) => {
+    const directory = temporaryDirectory();
+    await (await grown(directory, sizes)).store.close();
+    const root = open({ path: directory, maxDbs: 12, overlappingSync: false });
+    const headers = root.openDB<StoredHeader, number>({ name: 'headers', encoding: 'json' });
+    await headers.put(sizes.length, damage(headers.get(sizes.length)!));
+    await root.close();
+    const content = () => readFileSync(path.join(directory, 'data.mdb'));
+    const before = content();
+    await expect(ChainState.open(directory, network.genesis)).rejects.toMatchObject({ code: 'CorruptStore', exitCode: 2, message: expect.stringMatching(message) });
+    expect(content().equals(before)).toBe(true);
   });
 
   it('keeps what it has read of transactions until a block is empty', async () => {

@@ -1,5 +1,6 @@
 // The committed chain in use: head, state tree and receipt log edge, and the only way forward: execute on top, compare, commit.
 import { performance } from 'node:perf_hooks';
+import { isDeepStrictEqual } from 'node:util';
 import { SparseMerkleTree } from '../../crypto/sparseMerkleTree.js';
 import { headerHash } from '../../receipts/headerHash.js';
 import type { MerkleFrontier } from '../../receipts/merkle/merkleFrontier.js';
@@ -73,9 +74,11 @@ export class ChainState {
     });
     const { header, certificate } = store.header(store.height)!;
     const tree = SparseMerkleTree.fromEntries(store.list(''));
-    if (tree.rootHex !== header.stateRoot) {
+    // The state first: it names the set that must have signed.
+    const fault = tree.rootHex === header.stateRoot ? faultOfHead(store, genesis) : `its state has the root ${tree.rootHex}, block ${header.height} says ${header.stateRoot}`;
+    if (fault !== undefined) {
       await store.close();
-      throw corruptStore(directory, `its state has the root ${tree.rootHex}, block ${header.height} says ${header.stateRoot}`);
+      throw corruptStore(directory, fault);
     }
     const frontier = store.log.frontierAt(header.logSize);
     store.opened();
@@ -209,6 +212,15 @@ export class ChainState {
       ...(mayTake ? { mayTake } : {}),
     });
   }
+}
+
+/** The next block names the head's hash: on a damaged one it would be of no chain. A snapshot brings the certificate of its head along. */
+function faultOfHead(store: BlockStore, genesis: Genesis): string | undefined {
+  const { height } = store;
+  const { header, certificate } = store.header(height)!;
+  if (height === 0) return isDeepStrictEqual(header, genesisHeader(genesis)) ? undefined : 'block 0: it is not that of the genesis';
+  const verdict = verifyCertificate(genesis.chainId, setAt(setRecords(store), height).set, header, certificate!);
+  return verdict.ok ? undefined : `block ${height}: ${verdict.message}`;
 }
 
 function difference(theirs: BlockHeader, ours: BlockHeader): string {
