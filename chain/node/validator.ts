@@ -120,7 +120,7 @@ export class Validator {
     }
     const { api, metrics, peer } = this.config;
     const text = `${this.config.name} of chain "${this.config.genesis.chainId}" at height ${this.#chain.height}: API ${hostAndPort(api)}, metrics ${hostAndPort(metrics)}, peers ${hostAndPort(peer)}`;
-    this.hooks.logger.info('listening', { height: this.#chain.height, api, metrics, peer, bls: bls.name, ...(blsFallbackReason ? { blsFallbackReason } : {}), libsodium: sodium !== undefined, version: VERSION });
+    this.hooks.logger.info('listening', { height: this.#chain.height, api, metrics, peer, bls: bls.name, ...(blsFallbackReason ? { blsFallbackReason } : {}), libsodium: sodium !== undefined, fileLock: this.#lock?.fileLock, version: VERSION });
     this.#condition.report({ state: 'listening', text });
     this.#look();
   }
