@@ -1,7 +1,7 @@
 // Reads a validator's signed statement of who is missing while the chain is halted (GET /v1/halt).
 import { fromUtf8 } from '../../crypto/encoding.js';
 import { verifyEnvelope } from '../../receipts/dsse.js';
-import { array, integer, object, ShapeError, text } from '../../receipts/shape.js';
+import { array, integer, literal, object, ShapeError, text } from '../../receipts/shape.js';
 import type { ValidatorSet } from '../../receipts/types.js';
 import { HALT_PAYLOAD_TYPE } from '../signedMessages.js';
 import { open, SMALL } from './answers.js';
@@ -10,7 +10,7 @@ const anyText = text(0, SMALL.bytes);
 /** Milliseconds since the epoch, as far as a Date reaches (ECMA-262, 21.4.1.1). */
 const time = integer(0, 8.64e15);
 const envelopeShape = object({ payloadType: anyText, payload: anyText, signatures: array(object({ keyid: anyText, sig: anyText }), 1, 1) });
-const missingShape = open(object({ address: anyText, since: time }), ['address', 'since']);
+const missingShape = open(object({ address: anyText, since: time }, { silent: literal(true, false) }), ['address', 'since', 'silent']);
 const members = { chainId: anyText, height: integer(), since: time, statedAt: time, missing: array(missingShape, 0, SMALL.values) };
 const statementShape = open(object(members), Object.keys(members));
 

@@ -1,5 +1,5 @@
 // Rounds and their time: when a round begins, how long it lasts, and what is forgotten with it.
-import { blockOf, hasFlaw, proposerOf, sizeOf, WINDOW, type ConsensusState } from './consensusState.js';
+import { blockOf, faultyOf, hasFlaw, proposerOf, sizeOf, WINDOW, type ConsensusState } from './consensusState.js';
 import type { StepTurn } from './stepTurn.js';
 
 /** Moniz, t(r): base · 2^r, capped so that nobody waits for hours. */
@@ -64,6 +64,16 @@ export function awaitedProposal(state: ConsensusState<unknown>): AwaitedProposal
   if (roundTimer === null || !quorumInRound || proposals.has(round)) return undefined;
   const proposer = proposerOf(height, round, sizeOf(state));
   return proposer === self ? undefined : { proposer, timer: roundTimer };
+}
+
+/**
+ * While this validator's round change has left and no quorum has followed: the round that every correct one gets to. It leaves round 0 by its own time,
+ * and joins f + 1 that are further. Fewer may have seen a quorum that it has not.
+ */
+export function dueRound(state: ConsensusState<unknown>): number | undefined {
+  if (state.decided || state.quorumInRound || state.mine.roundChange === undefined) return undefined;
+  const rounds = [...state.roundChanges.values()].map(({ payload }) => payload.round).sort((a, b) => b - a);
+  return Math.max(1, rounds[faultyOf(state)] ?? 1);
 }
 
 export function isInWindow(state: ConsensusState<unknown>, round: number): boolean {

@@ -4,7 +4,7 @@ import { commitSealMessage } from '../../receipts/commitSeal.js';
 import { bls } from '../../crypto/bls.js';
 import { fromHex } from '../../crypto/encoding.js';
 import { quorum } from '../../receipts/quorum.js';
-import { awaitedProposal } from './rounds.js';
+import { awaitedProposal, dueRound } from './rounds.js';
 import { CHAIN, digestOf, TestNetwork } from './testing/testNetwork.js';
 import type { Payload, ProposalMessage, Signed, SignedMessage } from './types.js';
 
@@ -327,6 +327,27 @@ describe('restart', () => {
     const [again] = net.sent(0);
     expect(again).toMatchObject({ payload: { type: 'roundChange', round: 1, preparedRound: 0 }, block: { text: 'h1 r0 by 1' } });
     expect((again as { prepares: Signed[] }).prepares.length).toBeGreaterThanOrEqual(3);
+  });
+});
+
+describe('the round in which votes are due', () => {
+  const due = (net: TestNetwork) => net.nodes.map(({ state }) => dueRound(state));
+
+  it('is none before a round change and with a quorum, and above 1 only where f + 1 are', () => {
+    const net = new TestNetwork(4);
+    net.lost = (_from, _to, { payload }) => payload.type !== 'roundChange';
+    net.start(1);
+    net.fire('interval');
+    net.fire('round', [0]);
+    expect(due(net)).toEqual([1, undefined, undefined, undefined]);
+    net.fire('round', [1]);
+    expect(due(net)).toEqual([undefined, undefined, undefined, undefined]);
+    net.crash(2);
+    net.crash(3);
+    net.fire('round', [0]);
+    expect(due(net).slice(0, 2)).toEqual([1, undefined]);
+    net.fire('round', [1]);
+    expect(due(net).slice(0, 2)).toEqual([2, 2]);
   });
 });
 

@@ -40,7 +40,7 @@ async function start(react: Reaction, votes: Partial<VoteStore> = {}, { genesis 
     fatal: (error) => calls.push(`fatal ${(error as { code?: string }).code ?? String(error)}`),
     hasWork: () => pool.size > 0,
   };
-  const core: ConsensusCore = { round: 0, roundTimer: 'round', awaitedProposal: () => undefined, votesOf: () => [], step: (event: Event<Block>) => (events.push(event), react(event)) };
+  const core: ConsensusCore = { round: 0, roundTimer: 'round', awaitedProposal: () => undefined, awaitedVotes: () => undefined, votesOf: () => [], step: (event: Event<Block>) => (events.push(event), react(event)) };
   const store: VoteStore = { cast: 0, since: 0, append: async () => undefined, finalised: async () => undefined, ...votes };
   const maker = new ProposalMaker(chain, pool, () => 0, { dropped: (_, reason) => calls.push(`dropped ${reason}`), failed: (reason) => calls.push(`failed ${reason}`) });
   const driver = new ConsensusDriver(chain, core, store, maker, hooks);

@@ -10,6 +10,7 @@ import { LedgerError } from '../ledger/ledgerError.js';
 import type { Block } from '../types.js';
 import { endAfter } from './blockTime.js';
 import { MAX_CLOCK_AHEAD_MS, type ChainState, type ExecutedBlock } from './chainState.js';
+import type { AwaitedVotes } from './haltWatch.js';
 import type { Channel } from './links/channels.js';
 import { NodeError } from './nodeError.js';
 import { encodePeerMessage } from './peerMessages.js';
@@ -26,6 +27,7 @@ export interface ConsensusCore {
   readonly round: number;
   readonly roundTimer: string | null;
   awaitedProposal(): AwaitedProposal | undefined;
+  awaitedVotes(): AwaitedVotes | undefined;
   votesOf(validator: number): Signed[];
   step(event: Event<Block>): Effect<Block>[];
 }

@@ -3,7 +3,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { describeHalt, haltOf, patienceMs, type Heard } from './haltWatch.js';
 import { Moment } from './moment.js';
 
-const peer = (index: number, changes: Partial<Heard> = {}): Heard => ({ index, address: `validator-${index}`, connected: true, lastHeardAt: 900, since: 100, ...changes });
+const peer = (index: number, changes: Partial<Heard> = {}): Heard => ({ index, address: `validator-${index}`, connected: true, lastHeardAt: 900, since: 100, agoMs: 60_000, ...changes });
 
 describe('haltOf', () => {
   it.each([

@@ -28,7 +28,7 @@ export class NodeMetrics {
   readonly #volumeFree = this.#gauge('bpci_volume_free_bytes', 'Free space where the chain is kept');
   readonly #volumeSize = this.#gauge('bpci_volume_size_bytes', 'Size of the file system where the chain is kept');
   readonly #missing = new Gauge({ name: 'bpci_validator_missing', help: '1 for each other validator of the set without a link to this one', labelNames: ['validator'], registers: [this.registry] });
-  readonly #missingSince = new Gauge({ name: 'bpci_halt_missing_since_timestamp_seconds', help: 'While the chain is halted: when each missing validator was heard last', labelNames: ['validator'], registers: [this.registry] });
+  readonly #missingSince = new Gauge({ name: 'bpci_halt_missing_since_timestamp_seconds', help: 'While the chain is halted: when each missing validator was heard last, or since when its vote is awaited', labelNames: ['validator'], registers: [this.registry] });
   readonly #ledger = new LedgerMetrics(this.registry);
   readonly clockBehind = this.#gauge('bpci_clock_behind_seconds', 'How far this clock is behind those of most other validators; below 0: ahead');
   readonly blockLatency = new Histogram({

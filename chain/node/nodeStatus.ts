@@ -6,7 +6,7 @@ import type { BlockHeader, ValidatorSet } from '../../receipts/types.js';
 import type { Genesis } from '../types.js';
 import type { NodeStatus } from './api/context.js';
 import { indexIn } from './indexIn.js';
-import { haltOf } from './haltWatch.js';
+import { haltOf, type AwaitedVotes } from './haltWatch.js';
 import type { PeerState } from './links/peerMesh.js';
 import type { Moment } from './moment.js';
 
@@ -17,7 +17,8 @@ export interface StatusInput {
   self: { key: string; name: string };
 
   header: BlockHeader;
-  round: number;
+  /** Of a relay, the round alone. */
+  core: { round: number; awaitedVotes?(): AwaitedVotes | undefined };
   /** By index in the set. */
   peers: PeerState[];
   heightOf: (index: number) => number | undefined;
@@ -30,7 +31,7 @@ export interface StatusInput {
   withheld: NodeStatus['withheld'];
 }
 
-export function nodeStatus({ genesis, set, self, header, round, peers, heightOf, syncing, progress, holdMs, mempool, withheld }: StatusInput): NodeStatus {
+export function nodeStatus({ genesis, set, self, header, core, peers, heightOf, syncing, progress, holdMs, mempool, withheld }: StatusInput): NodeStatus {
   const index = indexIn(set, self.key);
   const connected = new Set(peers.filter((peer) => peer.connected).map((peer) => peer.index));
   const validators = set.validators.map(({ address }, i) => ({
@@ -40,18 +41,23 @@ export function nodeStatus({ genesis, set, self, header, round, peers, heightOf,
     lastHeight: i === index ? header.height : (heightOf(i) ?? null),
   }));
   const heard = peers.map((peer) => ({ ...peer, address: validators[peer.index]!.address }));
+  const needed = quorum(set.validators.length, set.quorumPercent);
+  const { blockTimeMs, baseTimeoutMs } = genesis.consensus;
+  const awaited = syncing ? undefined : core.awaitedVotes?.();
+  // Who has a later block has no vote to give here.
+  const votes = awaited && { since: awaited.since, from: awaited.from.filter((i) => (validators[i]?.lastHeight ?? 0) <= header.height), quorum: needed, baseTimeoutMs };
   return {
     chainId: genesis.chainId,
     height: header.height,
     headHash: headerHash(header),
     address: self.name,
     index,
-    round,
+    round: core.round,
     validators,
-    quorum: quorum(set.validators.length, set.quorumPercent),
+    quorum: needed,
     peersConnected: connected.size,
     syncing,
-    halted: haltOf({ blockTimeMs: genesis.consensus.blockTimeMs, progress, holdMs, peers: heard }),
+    halted: haltOf({ blockTimeMs, progress, holdMs, peers: heard, votes }),
     mempool,
     withheld,
     version: VERSION,

@@ -424,7 +424,7 @@ export class Validator {
       set: this.#set,
       self: { key: keys.ed25519.publicKey, name },
       header: this.#chain.header,
-      round: this.#core.round,
+      core: this.#core,
       peers: this.#mesh.states().map((state) => ({ ...state, index: this.#roster.indexIn(this.#set, state.index) })).filter(({ index }) => index >= 0), // prettier-ignore
       heightOf: (index) => this.#sync.heightOf(this.#roster.numberIn(this.#set, index)!),
       syncing: this.#sync.syncing || this.#snapshots.fetching || this.#chain.isBeforeTrustedSet,

@@ -9,6 +9,7 @@ import { stepsAnswer } from '../../chain/client/answers.js';
 import { readHaltStatement } from '../../chain/client/haltStatements.js';
 import type { FinalisedBlock, Genesis, TransactionResult } from '../../chain/types.js';
 import type { NodeStatus } from '../../chain/node/api/context.js';
+import { describeAbsence } from '../../chain/node/haltWatch.js';
 import { isCutOff } from '../../chain/node/nodeStatus.js';
 import { CliError } from './cliError.js';
 import { endpointOption } from './flags.js';
@@ -83,7 +84,7 @@ function stateText(status: NodeStatus): string {
   const { halted, syncing } = status;
   if (!halted) return syncing ? 'catching up' : 'running';
   if (status.upToDate) return `halted since ${timeOf(halted.since)}: those that it follows have no later block either; ask a validator who is missing`;
-  const missing = halted.missing.map(({ address, since }) => `${address} (not heard since ${timeOf(since)})`).join(', ') || 'nobody';
+  const missing = halted.missing.map((one) => `${one.address} (${describeAbsence(one)})`).join(', ') || 'nobody';
   if (isCutOff(status)) return `cut off: no block came here since ${timeOf(halted.since)}, but the others may go on; ask one of them. Missing here: ${missing}`;
   return `halted since ${timeOf(halted.since)}: missing ${missing}`;
 }
@@ -159,7 +160,7 @@ export function haltText(envelope: unknown, validatorSet: ValidatorSet, asked: P
     ['height', height],
     ['no block since', timeOf(since)],
     ['needed', `${needed} of ${validators.length} validators`],
-    ...missing.map(({ address, since }) => ['missing', `${address}, not heard since ${timeOf(since)}`] as [string, string]),
+    ...missing.map((one) => ['missing', `${one.address}, ${describeAbsence(one)}`] as [string, string]),
     ...(missing.length >= needed ? [['halted', 'perhaps not: the missing are enough to go on without this validator; ask one of them'] as [string, string]] : []),
     ...(validators.length - missing.length >= needed ? [['heard', 'enough for a quorum: they may not reach each other; ask each of them'] as [string, string]] : []),
     ['stated by', `${validators[reading.signer]!.address} at ${timeOf(statedAt)}, signature valid`],

@@ -17,7 +17,8 @@ export interface ValidatorStatus {
 export interface Halt {
   /** ms since the epoch */
   since: number;
-  missing: { index: number; address: string; since: number }[];
+  /** Without a link since then; or `silent`: it has one, and its vote is awaited since then. */
+  missing: { index: number; address: string; since: number; silent?: boolean }[];
 }
 export interface NodeStatus {
   chainId: string;

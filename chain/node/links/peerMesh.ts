@@ -33,6 +33,8 @@ export interface PeerState {
   lastHeardAt: number | undefined;
   /** When the link came or went last, ms since the epoch. */
   since: number;
+  /** So long ago, whatever the clock was set to. */
+  agoMs: number;
 }
 export interface MeshOptions {
   chainId: string;
@@ -162,6 +164,7 @@ export class PeerMesh {
       connected: link !== undefined,
       lastHeardAt: link?.lastHeardAt ?? lastHeardAt,
       since: since.at,
+      agoMs: since.agoMs,
     }));
     return states.filter(({ index }) => this.#members[index] !== undefined);
   }

@@ -207,7 +207,7 @@ export class Relay {
       set: this.#chain.setAt(header.height + 1).set,
       self: { key: this.#identity.publicKey, name },
       header,
-      round: 0,
+      core: { round: 0 },
       peers: [],
       heightOf: () => undefined,
       syncing: this.#aim === undefined || header.height < this.#aim || this.#isBehind || this.#chain.isBeforeTrustedSet,

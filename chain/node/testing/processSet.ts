@@ -3,7 +3,7 @@ import { execFile, spawn, spawnSync, type ChildProcess } from 'node:child_proces
 import { closeSync, existsSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { fileURLToPath, pathToFileURL } from 'node:url';
 import { generateEd25519 } from '../../../crypto/ed25519.js';
 import { loadValidatorKeys } from '../../client/keyFile.js';
 import { signGenesis } from '../../ledger/genesis.js';
@@ -35,6 +35,12 @@ export function bpciBeside(...flags: string[]): Promise<ProcessEnd> {
   return new Promise((resolve) => {
     const child = execFile(process.execPath, [BPCI, ...flags], { encoding: 'utf8', timeout: 60_000 }, (_, stdout, stderr) => resolve({ code: child.exitCode, stdout, stderr }));
   });
+}
+
+/** Flags for Node that give a class of chain/node/`file` another method, for a validator with a fault. */
+export function replacing(file: string, type: string, method: string, by: string): string[] {
+  const source = `import { ${type} } from '${pathToFileURL(path.join(BPCI, '../../chain/node', file)).href}'; ${type}.prototype.${method} = ${by};`;
+  return ['--import', `data:text/javascript,${encodeURIComponent(source)}`];
 }
 
 export class ProcessSet {
@@ -149,6 +155,9 @@ export class ProcessSet {
   }
   status(index: number): Promise<NodeStatus> {
     return this.get(index, '/v1/status');
+  }
+  async metrics(index: number): Promise<string> {
+    return (await fetch(`http://127.0.0.1:${this.#ports[3 * index + 1]}/metrics`)).text();
   }
 
   #writePorts(index: number, size: number): void {
