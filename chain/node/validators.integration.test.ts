@@ -50,6 +50,9 @@ describe('four validators', () => {
     }
     expect((await submit(set, 1, [transaction])).acknowledgements).toHaveLength(1);
     sent.push(transaction);
+    const { header } = await receipt(0, transaction);
+    const shown = new RegExp(`^transaction +${transaction.id}\\nblock +${header.height}, index \\d+\\noutcome +applied \\(\\w+\\)\\nreason .*\\nobject +Workload/shop/cart\\n$`);
+    expect(bpci('tx', transaction.id, '--endpoint', set.endpoint(0))).toMatchObject({ code: 0, stdout: expect.stringMatching(shown) });
   });
 
   it('refuse what is wrong, each with its code', async () => {

@@ -1,12 +1,15 @@
 // bpci start as a user runs it: a whole set from nothing, kept alive, stopped cleanly; and every bad input as one line with exit code 2.
 import { spawn, type ChildProcess } from 'node:child_process';
-import { chmodSync, cpSync, existsSync, mkdtempSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
+import { chmodSync, cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { open } from 'lmdb';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { sha256Hex } from '../../crypto/hash.js';
 import { BPCI, bpci, until } from '../../chain/node/testing/processSet.js';
 import type { NodeStatus } from '../../chain/node/api/context.js';
+import type { StoredHeader } from '../../chain/node/storage/blockStore.js';
 
 // Below the ports that the system gives to outgoing connections.
 const API = 29_001;
@@ -15,6 +18,8 @@ let directory: string;
 let dataDir: string;
 let parent: ChildProcess | undefined;
 let output = '';
+/** Of validator 0, before it had cast all its votes. */
+let earlierVotes: Buffer;
 
 const startFlags = (...rest: string[]) => ['start', '--mainnet', '--consensus', 'ibft', '--validator-set-size', '4', '--block-time', '1s', '--finality-threshold', '67', '--api-port', String(API), '--metrics-port', String(METRICS), '--data-dir', dataDir, ...rest]; // prettier-ignore
 function start(): void {
@@ -47,6 +52,7 @@ describe('bpci start', () => {
   it("makes a network from nothing with the plan's flags and runs it, on the documented ports", async () => {
     start();
     await running();
+    earlierVotes = readFileSync(path.join(dataDir, 'validator-0/data/votes.log'));
     expect((await status()).chainId).toBe('bpci-mainnet');
     expect(statSync(path.join(dataDir, 'keys', 'operator.key')).mode & 0o777).toBe(0o600);
     for (let i = 0; i < 4; i++) expect(await (await fetch(`http://127.0.0.1:${METRICS + i}/metrics`)).text()).toContain('bpci_peers_connected 3');
@@ -96,13 +102,20 @@ describe('bpci start', () => {
   });
 
   it('stops all on SIGTERM and ends with 0', async () => {
+    // The store counts the votes with each block: more than the earlier copy has.
+    const { height } = await status();
+    await until('two more blocks', async () => (await status()).height > height + 1);
     const pids = pidsIn(output, 'validator-\\d');
     expect(await stop('SIGTERM')).toBe(0);
     expect(pids.filter(alive)).toEqual([]);
     expect(output).toMatch(/validator-3.*stopped/);
   });
 
-  it.each([
+  it.each<[string, (home: string) => void | Promise<void>, RegExp]>([
+    ['a head that was changed', postdateHead, /block store in .* is damaged \(block \d+: the certificate is for block/],
+    ['its vote log removed', (home: string) => rmSync(path.join(home, 'data/votes.log')), /votes.log holds 0 of the \d+ votes/],
+    ['an older copy of its vote log', (home: string) => writeFileSync(path.join(home, 'data/votes.log'), earlierVotes), /votes.log holds \d+ of the \d+ votes/],
+    ['a vote log cut within a vote', (home: string) => truncateSync(path.join(home, 'data/votes.log'), 40), /votes.log holds 0 of the \d+ votes/],
     ['a store cut short', (home: string) => truncateSync(path.join(home, 'data/blocks/data.mdb'), 9_000), /block store in .* is damaged/],
     ['a vote log of another kind', (home: string) => writeFileSync(path.join(home, 'data/votes.log'), 'not a log at all'), /votes.log is damaged at byte 0/],
     ['a key that others may read', (home: string) => chmodSync(path.join(home, 'validator.key'), 0o644), /mode 0644, others may read it; run: chmod 600/],
@@ -111,13 +124,15 @@ describe('bpci start', () => {
     ['a genesis of no JSON', (home: string) => writeFileSync(path.join(home, 'genesis.json'), '{'), /genesis.json cannot be read: it is not JSON/],
     ['a port that is none', (home: string) => edit(home, 'node.json', String(API), '99999'), /node.json is malformed: node.api.port is 99999/],
     ['no node.json', (home: string) => rmSync(path.join(home, 'node.json')), /there is no node.json/],
-  ])('--home with %s ends with 2 and one line, and changes nothing', (_, damage, message) => {
+  ])('--home with %s ends with 2 and one line, and changes nothing', async (_, damage, message) => {
     const home = path.join(directory, 'copy');
     rmSync(home, { recursive: true, force: true });
     cpSync(path.join(dataDir, 'validator-0'), home, { recursive: true });
-    damage(home);
+    await damage(home);
+    const before = contentOf(home);
     const end = bpci('start', '--home', home);
-    expect([end.code, end.stderr.trim().split('\n').at(-1)]).toEqual([2, expect.stringMatching(message)]);
+    expect([end.code, end.stderr.trim().split('\n')]).toEqual([2, [expect.stringMatching(message)]]);
+    expect(contentOf(home)).toEqual(before);
   });
 
   it('ends the whole set when a validator cannot start, with its line', async () => {
@@ -181,6 +196,21 @@ describe('bad flags', () => {
     expect(existsSync(fresh())).toBe(false);
   });
 });
+
+/** Without LMDB's table of readers and two notes for the next start: that the genesis was good, and to look closely at the store. */
+function contentOf(home: string): Record<string, string> {
+  const files = readdirSync(home, { recursive: true, encoding: 'utf8' }).filter((name) => !['data/blocks/lock.mdb', 'data/genesis.checked', 'data/blocks/opening'].includes(name));
+  return Object.fromEntries(files.map((name) => [name, statSync(path.join(home, name)).isFile() ? sha256Hex(readFileSync(path.join(home, name))) : 'a folder']));
+}
+
+async function postdateHead(home: string): Promise<void> {
+  const root = open({ path: path.join(home, 'data/blocks'), maxDbs: 12, overlappingSync: false });
+  const headers = root.openDB<StoredHeader, number>({ name: 'headers', encoding: 'json' });
+  const [head] = headers.getRange({ reverse: true, limit: 1 });
+  const { header, certificate } = head!.value;
+  await headers.put(header.height, { header: { ...header, timestamp: header.timestamp + 1 }, certificate });
+  await root.close();
+}
 
 function edit(home: string, name: string, from: string, to: string): void {
   const file = path.join(home, name);

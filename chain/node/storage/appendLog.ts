@@ -14,6 +14,8 @@ export interface AppendLogOptions {
   allocate?: number;
   /** What to do when the file is damaged. */
   cure?: string;
+  /** Sees what was found before the file is made or cut, and refuses it by throwing. */
+  check?: (payloads: readonly Uint8Array[]) => void;
 }
 
 interface Append {
@@ -35,16 +37,17 @@ export class AppendLog {
     private length: number,
     /** Length of the file. */
     private allocated: number,
-    private readonly options: Required<Omit<AppendLogOptions, 'cure'>>,
+    private readonly options: Required<Omit<AppendLogOptions, 'cure' | 'check'>>,
   ) {}
 
   /** Opens or creates; a torn tail is cut off. Throws NodeError 'CorruptLog', having changed nothing. */
-  static async open(file: string, { disk = realDisk, allocate = ALLOCATED_BYTES, cure = 'move it away' }: AppendLogOptions = {}): Promise<{ log: AppendLog; payloads: Uint8Array[] }> {
+  static async open(file: string, { disk = realDisk, allocate = ALLOCATED_BYTES, cure = 'move it away', check }: AppendLogOptions = {}): Promise<{ log: AppendLog; payloads: Uint8Array[] }> {
     const found = await readOrEmpty(disk, file);
     const { payloads, end, tail } = parseLog(found);
     if (tail === 'corrupt') {
       throw new NodeError('CorruptLog', `${file} is damaged at byte ${end}, in a part that was durable; ${cure}`);
     }
+    check?.(payloads);
     const repaired = await disk.open(file, end === 0 ? 'w' : 'r+', 0o600);
     try {
       if (tail === 'torn') await repaired.truncate(end);

@@ -6,7 +6,7 @@ import { faultyDisk } from '../testing/faultyDisk.js';
 import { temporaryDirectory } from '../testing/temporaryDirectory.js';
 import { AppendLog } from './appendLog.js';
 import { MempoolLog } from './mempoolLog.js';
-import { refuseRolledBack, VoteLog } from './voteLog.js';
+import { VoteLog } from './voteLog.js';
 
 interface Vote {
   height: number;
@@ -96,9 +96,8 @@ describe('VoteLog', () => {
 
 describe('a vote log', () => {
   const check = async (file: string, known: number) => {
-    const log = await VoteLog.open<Vote>(file);
+    const log = await VoteLog.open<Vote>(file, { known });
     await log.close();
-    refuseRolledBack(file, log, known);
   };
 
   it('that an older copy replaced is refused with exit code 2, and left as it is', async () => {
@@ -113,8 +112,9 @@ describe('a vote log', () => {
     expect(readFileSync(file)).toEqual(before);
   });
 
-  it('that lacks only the last vote is refused', () => {
-    expect(() => refuseRolledBack('votes.log', { cast: 3 }, 4)).toThrow('holds 3 of the 4 votes');
+  it('that lacks only the last vote is refused', async () => {
+    const file = newFile();
+    await expect(check(file, (await cast(file, 1, 2)) + 1)).rejects.toThrow('holds 2 of the 3 votes');
   });
 
   it.each([

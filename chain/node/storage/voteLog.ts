@@ -25,9 +25,10 @@ export class VoteLog<T extends { height: number }> {
     this.#durable = count;
   }
 
-  /** Throws NodeError 'CorruptLog'. */
-  static async open<T extends { height: number }>(file: string, options: { disk?: Disk; rewriteAbove?: number; allocate?: number } = {}): Promise<VoteLog<T>> {
-    const { log, payloads } = await AppendLog.open(file, { ...options, cure: CURE });
+  /** `known`: votes that the block store says were durable. Throws NodeError 'CorruptLog', or 'RolledBack' having changed nothing. */
+  static async open<T extends { height: number }>(file: string, options: { disk?: Disk; rewriteAbove?: number; allocate?: number; known?: number } = {}): Promise<VoteLog<T>> {
+    const check = (found: readonly Uint8Array[]) => refuseRolledBack(file, found.length === 0 ? 0 : decode(file, found.length - 1, found.at(-1)!).count, options.known ?? 0);
+    const { log, payloads } = await AppendLog.open(file, { ...options, cure: CURE, check });
     const lines = payloads.map((payload, i) => decode<T>(file, i, payload));
     const records = lines.flatMap(({ record }) => (record ? [record] : []));
     const since = Math.max(0, ...lines.flatMap((line) => ('since' in line ? [line.since!] : [])));
@@ -70,8 +71,7 @@ export class VoteLog<T extends { height: number }> {
   }
 }
 
-/** Throws NodeError 'RolledBack' when the log has fewer votes than the block store says were durable: an older copy of the file was put back. */
-export function refuseRolledBack(file: string, { cast }: { cast: number }, known: number): void {
+function refuseRolledBack(file: string, cast: number, known: number): void {
   if (cast >= known) return;
   throw new NodeError(
     'RolledBack',
