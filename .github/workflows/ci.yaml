@@ -16,6 +16,8 @@ jobs:
         with: { go-version: '1.26' }
       - run: sudo apt-get update
       - run: make verify lint-chart bench-scan audit
+      # A test starts a validator in namespaces of its own.
+      - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       - run: make test-unit test-integration
   consensus:
     runs-on: ubuntu-24.04

@@ -4,8 +4,8 @@ import { readFileSync } from 'node:fs';
 import { expect, it, onTestFinished } from 'vitest';
 import { BPCI, ProcessSet, until } from '../testing/processSet.js';
 
-/** With a user namespace, for which no root is needed. */
-const CONTAINER = ['--map-root-user', '--net', '--pid', '--fork', '--kill-child'];
+/** Whoever is not root needs a user namespace for it. */
+const CONTAINER = [...(process.getuid!() === 0 ? [] : ['--map-root-user']), '--net', '--pid', '--fork', '--kill-child'];
 
 it('is refused to a second validator, and is free again when the first was killed', async () => {
   const set = await ProcessSet.create(1);
