@@ -315,7 +315,7 @@ describe('objects that are law', () => {
     const hooks = tamperedHooks(wanted, await live());
     expect(hooks).toEqual(['admission.enc.metanode.io', 'resources.enc.metanode.io', 'status.enc.metanode.io']);
     const tampering = { kind: wanted.kind!, operation: 'UPDATE' as const, object: await live(), hooks };
-    await recordTampering({ client: on.stand.chain, now: Date.now }, tampering, () => true);
+    await recordTampering({ client: on.stand.chain, now: Date.now }, tampering);
     expect(last()).toMatchObject({ facts: { user: '', guards: [{ name: 'ConfigurationTampered', message: expect.stringContaining('"kubectl-patch"') as string }] }, verdict: { decision: 'refuse' } });
     await on.stand.register();
     expect(tamperedHooks(wanted, await live())).toEqual([]);

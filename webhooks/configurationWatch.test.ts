@@ -37,24 +37,21 @@ it('finds out who wrote it', async () => {
   const wanted = { apiVersion: 'admissionregistration.k8s.io/v1', kind, metadata: { name: CONFIGURATION }, webhooks: [{ name: 'admission' }] };
   const live = { metadata: { name: CONFIGURATION, uid: 'u', resourceVersion: '7', managedFields: [{ manager: 'kubectl-edit' }] }, webhooks: [] };
   const api = { get: () => Promise.resolve({ items: [live], metadata: { resourceVersion: '7' } }), watch: () => new Promise(() => undefined) } as unknown as KubeApi;
-  const found = vi.fn((_tampering: Tampering) => Promise.resolve());
-  const watch = watchConfigurations(api, () => [wanted], found, {} as Logger, { restarts: { inc: () => undefined } });
+  const found = vi.fn((_tampering: Tampering) => undefined);
+  const watch = watchConfigurations(api, () => [wanted], { tell: found, repair: () => undefined }, {} as Logger, { restarts: { inc: () => undefined } });
   watch.start();
   await vi.waitFor(() => expect(found).toHaveBeenCalled());
   expect(tamperingFacts(found.mock.calls[0]![0], 1).guards[0]!.message).toContain('by "kubectl-edit"');
 });
 
-it.each([
-  [false, 2],
-  [true, 1],
-])('is sent again when validators answer again, unless it gives up (%s)', async (givesUp, times) => {
+it('is sent again when validators answer again', async () => {
   const away = new ChainError('Unreachable', 'no validator');
   const submit = vi.fn().mockRejectedValueOnce(away).mockResolvedValue({});
   const receiptsFor = vi.fn().mockRejectedValueOnce(away).mockResolvedValue([]);
   const context = { client: { submit, receiptsFor, policySet: () => aPolicySet() }, now: () => 1 } as unknown as Parameters<typeof recordTampering>[0];
   const kind = 'ValidatingWebhookConfiguration';
-  const failure = await recordTampering(context, { kind, operation: 'DELETE', hooks: ['admission'], object: { kind, metadata: { name: CONFIGURATION } } }, () => givesUp).catch((error: unknown) => error);
-  expect([failure, submit.mock.calls.length, receiptsFor.mock.calls.length]).toEqual(givesUp ? [away, times, 0] : [undefined, times, 2]);
+  await recordTampering(context, { kind, operation: 'DELETE', hooks: ['admission'], object: { kind, metadata: { name: CONFIGURATION } } });
+  expect([submit.mock.calls.length, receiptsFor.mock.calls.length]).toEqual([2, 2]);
 });
 
 it.each([
@@ -66,6 +63,6 @@ it.each([
   const submit = vi.fn().mockRejectedValueOnce(new ChainError('Refused', 'no', { refusal: { code, message: '' } })).mockResolvedValue({});
   const context = { client: { submit, receiptsFor: () => Promise.resolve([]), policySet: () => aPolicySet() }, now: () => 1 } as unknown as Parameters<typeof recordTampering>[0];
   const kind = 'ValidatingWebhookConfiguration';
-  await recordTampering(context, { kind, operation: 'DELETE', hooks: ['admission'], object: { kind, metadata: { name: CONFIGURATION } } }, () => false).catch(() => undefined);
+  await recordTampering(context, { kind, operation: 'DELETE', hooks: ['admission'], object: { kind, metadata: { name: CONFIGURATION } } }).catch(() => undefined);
   expect(submit).toHaveBeenCalledTimes(times);
 });

@@ -18,6 +18,8 @@ import { tamperedHooks, type Hooked } from './tamperedHooks.js';
 
 /** Between two repairs of one: in an upgrade, programs of two versions each put right what the other wrote, until the old ones are gone. */
 const REPAIR_EVERY_MS = 5_000;
+/** Of hooks that stay open while somebody goes on writing. */
+const TELL_AGAIN_MS = 60_000;
 const CURE = 'leave the configuration to its program; what was admitted meanwhile has no verdict and does not keep running';
 
 const EPOCH = '1970-01-01T00:00:00Z';
@@ -35,12 +37,15 @@ export interface Tampering {
   hooks: string[];
   /** Nobody saw it happen. */
   isFoundAtStart?: boolean;
+  /** Of several that share a receipt: how many. */
+  changes?: number;
 }
 
-export function tamperingFacts({ kind, operation, object, hooks, isFoundAtStart }: Tampering, time: number): AdmissionFacts {
+export function tamperingFacts({ kind, operation, object, hooks, isFoundAtStart, changes = 1 }: Tampering, time: number): AdmissionFacts {
   const { uid = '', resourceVersion = '0' } = object.metadata;
   const gone = isFoundAtStart ? 'was missing' : 'was deleted';
   const did = operation === 'DELETE' ? gone : `was changed by "${lastManager(object)}", as it calls itself (${hooks.join(', ')})`;
+  const when = isFoundAtStart ? ' before a webhook server started' : changes > 1 ? `, in one of ${changes} changes that this receipt stands for` : '';
   return {
     operation,
     time,
@@ -53,12 +58,12 @@ export function tamperingFacts({ kind, operation, object, hooks, isFoundAtStart 
     workload: null,
     data: null,
     pod: null,
-    guards: [guard('ConfigurationTampered', `${kind} ${CONFIGURATION} ${did}${isFoundAtStart ? ' before a webhook server started' : ''}, so that requests could pass unasked`, CURE)],
+    guards: [guard('ConfigurationTampered', `${kind} ${CONFIGURATION} ${did}${when}, so that requests could pass unasked`, CURE)],
   };
 }
 
-/** Nothing else tells of it once it is put right, so its receipt is asked for until validators take that; rejects with ChainError when they refuse it for good, or it `givesUp`. */
-export async function recordTampering({ client, now }: Pick<CheckContext, 'client' | 'now'>, tampering: Tampering, givesUp: () => boolean): Promise<void> {
+/** Nothing else tells of it once it is put right, so its receipt is asked for until validators take that; rejects with ChainError when they refuse it for good. */
+export async function recordTampering({ client, now }: Pick<CheckContext, 'client' | 'now'>, tampering: Tampering): Promise<void> {
   const operationId = randomUUID();
   let isAgain = false;
   const send = async (): Promise<void> => {
@@ -69,7 +74,7 @@ export async function recordTampering({ client, now }: Pick<CheckContext, 'clien
     await client.submit('admission.verdict', { facts, verdict: evaluate(client.policySet(), facts) }, { operationId });
   };
   const mayPass = (error: unknown) => error instanceof ChainError && ['Unreachable', 'Refused'].includes(error.code) && !isRefusedForGood(error);
-  await untilReached(send, { isFinal: (error) => !mayPass(error) || givesUp(), tell: () => undefined });
+  await untilReached(send, { isFinal: (error) => !mayPass(error), tell: () => undefined });
 }
 
 /** What was done to them while nobody watched, or the watch did not tell; to be asked before they are written. */
@@ -87,11 +92,17 @@ export interface ConfigurationWatch {
   stop(): Promise<void>;
 }
 
+export interface Reactions {
+  /** At once, however often: by the next repair, whoever opened it may have closed it again. */
+  tell(tampering: Tampering): void;
+  repair(): void;
+}
+
 /** `wanted` is asked at each change, for a renewed certificate changes it. */
 export function watchConfigurations(
   api: KubeApi,
   wanted: () => Hooked[],
-  found: (tampering: Tampering) => Promise<void>,
+  { tell, repair }: Reactions,
   logger: Logger,
   metrics: InformerMetrics,
 ): ConfigurationWatch {
@@ -100,18 +111,24 @@ export function watchConfigurations(
     const watch = new Informer<Hooked>(api, RESOURCES[kind], logger, metrics, { query: { fieldSelector: `metadata.name=${CONFIGURATION}` }, keepsManagers: true });
     let repairedAt = -REPAIR_EVERY_MS;
     let next: NodeJS.Timeout | undefined;
+    const repairNow = () => {
+      [repairedAt, next] = [performance.now(), undefined];
+      if (!stopped) repair();
+    };
+    let open: string[] = [];
+    let toldAt = -TELL_AGAIN_MS;
     const look = (object: Hooked, operation: Tampering['operation']) => {
-      clearTimeout(next);
       const mine = wanted().find((one) => one.kind === kind);
       const hooks = mine ? tamperedHooks(mine, operation === 'DELETE' ? undefined : object) : [];
+      // A repair may take several writes, each of which leaves open what was told of.
+      const isNews = operation === 'DELETE' || hooks.some((hook) => !open.includes(hook));
+      open = hooks;
       if (hooks.length === 0 || stopped) return;
-      const waits = repairedAt + REPAIR_EVERY_MS - performance.now();
-      if (waits > 0) {
-        next = setTimeout(() => look(object, operation), waits).unref();
-        return;
-      }
-      repairedAt = performance.now();
-      void found({ kind, operation, object, hooks });
+      const now = performance.now();
+      next ??= setTimeout(repairNow, Math.max(0, repairedAt + REPAIR_EVERY_MS - now)).unref();
+      if (!isNews && now < toldAt + TELL_AGAIN_MS) return;
+      toldAt = now;
+      tell({ kind, operation, object, hooks });
     };
     watch.onChange(({ type, object }) => look(object, type === 'deleted' ? 'DELETE' : 'UPDATE'));
     // Of one that went before the first list, no change tells.

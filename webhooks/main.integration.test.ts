@@ -3,7 +3,7 @@ import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import { chmodSync, copyFileSync, existsSync, statSync } from 'node:fs';
 import { createServer } from 'node:net';
 import path from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { withDefaults } from '../api/defaults.js';
 import { LABELS } from '../api/labels.js';
 import { createChainClient } from '../chain/client/chainClient.js';
@@ -16,7 +16,10 @@ import { startControlPlane, type ControlPlane } from '../e2e/cluster/controlPlan
 import { kubectlFor, must, type Kubectl } from '../e2e/stack/kubectl.js';
 import { checkout } from '../e2e/stack/layout.js';
 import { writeServiceAccountKubeconfig } from '../e2e/stack/serviceAccountKubeconfig.js';
+import { kubeApiFromFile } from '../kube/kubeApiFromFile.js';
+import { RESOURCES } from '../kube/kubeObject.js';
 import { predicateIn } from '../receipts/predicateIn.js';
+import type { Hooked } from './tamperedHooks.js';
 import { clusterSpec, sovereigntySpec } from './testing/samples.js';
 
 const MAIN = path.join(checkout, 'dist/webhooks/main.js');
@@ -74,6 +77,8 @@ const receiptOf = (name: string) =>
     const [bundle] = await client.receiptsFor({ kind: 'Pod', namespace: 'payments', name }, 1);
     return bundle && predicateIn(Buffer.from(bundle.envelope.payload, 'base64').toString());
   });
+/** What the receipts of a webhook configuration say, the newest first. */
+const told = async (kind: string) => (await client.receiptsFor({ kind, namespace: '', name: 'enc-mainnet' }, 10)).map((bundle) => predicateOf(bundle).reason);
 
 beforeAll(async () => {
   if (!existsSync(MAIN)) throw new Error(`${MAIN} is missing: run "make build" first`);
@@ -158,7 +163,6 @@ describe('the webhook server', () => {
   });
 
   it('leaves a receipt of what was done to its registration while it did not run, and none of a start that finds it as it was', async () => {
-    const told = async (kind: string) => (await client.receiptsFor({ kind, namespace: '', name: 'enc-mainnet' }, 10)).map((bundle) => predicateOf(bundle).reason);
     const both = async () => [await told('ValidatingWebhookConfiguration'), await told('MutatingWebhookConfiguration')];
     await end('SIGKILL');
     await must(kubectl, ['patch', 'validatingwebhookconfiguration', 'enc-mainnet', '--type=json', '-p', '[{"op":"replace","path":"/webhooks/0/failurePolicy","value":"Ignore"}]']);
@@ -169,6 +173,21 @@ describe('the webhook server', () => {
     // The oldest are of the first start, for the EncCluster was in force before it.
     await expect.poll(both).toEqual([[expect.stringContaining('was changed by "kubectl-patch", as it calls itself (admission.enc.metanode.io) before a webhook server started'), missing], [missing, missing]]);
     expect(await (await fetch(`http://127.0.0.1:${ports[1]}/metrics`)).text()).toMatch(/^enc_webhook_configuration_tampered_seconds\{kind="ValidatingWebhookConfiguration"\} \d{10}/m);
+  });
+
+  it('puts right what is done to its registration while it runs, and leaves a receipt also of what is taken back before it does so again', async () => {
+    const kind = 'ValidatingWebhookConfiguration';
+    const [api, where] = [kubeApiFromFile(plane.kubeconfig), RESOURCES[kind].path('enc-mainnet')];
+    onTestFinished(() => api.close());
+    const hooks = async () => (await api.get<Hooked>(where)).webhooks!;
+    const write = (webhooks: object[], fieldManager: string) => api.patch(where, 'application/merge-patch+json', { webhooks }, { fieldManager });
+    const [right, before] = [await hooks(), await told(kind)];
+    await write(right.slice(0, -1), 'harmless');
+    await until('the repair', async () => (await hooks()).length === right.length);
+    await write([], 'harmful');
+    await write(right, 'harmful');
+    await until('a receipt of the second change', async () => (await told(kind)).some((reason) => reason.includes('(admission.enc.metanode.io, ')));
+    expect(await told(kind)).toEqual([expect.stringContaining('was changed by'), expect.stringContaining('(evictions.enc.metanode.io)'), ...before]);
   });
 
   it('puts its registration right when it starts, and ends in good order', async () => {

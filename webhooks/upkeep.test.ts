@@ -2,10 +2,12 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { setImmediate } from 'node:timers/promises';
 import { createSecureContext, type SecureContextOptions } from 'node:tls';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { KubeError } from '../kube/kubeError.js';
 import { createMetrics } from './metrics.js';
+import { CONFIGURATION } from './ownObjects.js';
 import type { Hooked } from './tamperedHooks.js';
 import { testContext } from './testing/samples.js';
 import { makeAuthority, makeServing, type PemPair } from './tls/selfMade.js';
@@ -70,7 +72,14 @@ async function stand(before: (server: ReturnType<typeof apiServer>) => void = ()
   const told = () => context.client.verdicts.map(({ facts }) => facts.guards[0]!.message).filter((message) => !message.includes('before a webhook server started'));
   const open = () => on.objects.set(KIND, { ...on.objects.get(KIND)!, webhooks: [] }).get(KIND);
   const isRight = () => expect(on.objects.get(KIND)?.webhooks?.length).toBeGreaterThan(0);
-  return { ...on, tls, authority, first, issue, served, trusted, logger, told, open, isRight, aMinute: () => vi.advanceTimersByTime(60_000) };
+  let version = 1;
+  /** As somebody else writes it, and the watch tells. */
+  const write = (webhooks: Hooked['webhooks'] = []) => {
+    const object = { ...on.objects.get(KIND)!, metadata: { name: CONFIGURATION, resourceVersion: String(++version) }, webhooks };
+    on.objects.set(KIND, object);
+    on.watches.get(KIND)!({ type: 'MODIFIED', object });
+  };
+  return { ...on, write, stopping, tls, authority, first, issue, served, trusted, logger, told, open, isRight, aMinute: () => vi.advanceTimersByTime(60_000) };
 }
 
 it('tries again soon to put right what was opened, and tells of it once', async () => {
@@ -81,6 +90,42 @@ it('tries again soon to put right what was opened, and tells of it once', async 
   await expect.poll(() => fails.writes, SOON).toBeLessThan(0);
   await vi.waitFor(isRight);
   expect(told()).toEqual([expect.stringContaining('was changed by')]);
+});
+
+it('tells of what was opened soon after a repair, and closed again before the next', async () => {
+  const { objects, watches, write, told } = await stand();
+  await expect.poll(() => watches.has(KIND)).toBe(true);
+  const right = objects.get(KIND)!.webhooks!;
+  write(right.slice(0, -1));
+  await expect.poll(() => objects.get(KIND)!.webhooks).toEqual(right);
+  for (const webhooks of [right, [], right]) write(webhooks);
+  await expect.poll(told).toEqual([expect.stringContaining('(evictions.enc.metanode.io)'), expect.stringContaining('(admission.enc.metanode.io, ')]);
+});
+
+it('neither writes nor leaves a receipt for each change of somebody who goes on and on, but tells of all, at the latest when it stops', async () => {
+  const { objects, watches, fails, write, told, stopping } = await stand();
+  await expect.poll(() => watches.has(KIND)).toBe(true);
+  const right = objects.get(KIND)!.webhooks!;
+  fails.writes = 0;
+  for (let round = 1; round <= 200; round++) {
+    write(round === 100 ? right.slice(1) : right.slice(0, -1));
+    write(right);
+    await setImmediate();
+  }
+  stopping.abort();
+  const changes = () => told().reduce((sum, message) => sum + Number(/one of (\d+) changes/.exec(message)?.[1] ?? 1), 0);
+  await expect.poll(changes).toBe(200);
+  expect(told().filter((message) => message.includes('admission.enc.metanode.io'))).toHaveLength(1);
+  expect(Math.max(told().length, -fails.writes)).toBeLessThan(20);
+});
+
+it('does not tell of the steps by which it is put right', async () => {
+  const { objects, watches, write, told } = await stand();
+  await expect.poll(() => watches.has(KIND)).toBe(true);
+  const right = objects.get(KIND)!.webhooks!;
+  for (const webhooks of [[], right.slice(1), right]) write(webhooks);
+  await setImmediate();
+  expect(told()).toHaveLength(1);
 });
 
 it('tells of what it puts right, though the watch said nothing', async () => {

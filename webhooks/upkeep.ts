@@ -14,6 +14,7 @@ import type { Logger } from './logger.js';
 import type { Metrics } from './metrics.js';
 import { hostOf, register, unitedAuthorities, watchedConfigurations, type Reachable } from './register.js';
 import type { Hooked } from './tamperedHooks.js';
+import { TamperingReceipts } from './tamperingReceipts.js';
 import { readGiven, selfMade, watchFiles, type ServingCertificate } from './tls/certificates.js';
 
 const FILES_EVERY_MS = 10_000;
@@ -22,8 +23,6 @@ const START_AGAIN_MS = 1_000;
 const RETRY = { baseMs: 500, maxMs: 10_000, random: Math.random };
 /** Until all API servers go by a configuration that was written. */
 const SPREAD_MS = 3_000;
-/** Changes that wait for their receipts while no validators answer. */
-const MOST_UNRECORDED = 16;
 
 /** How the API server reaches this process; undefined when nothing is registered. */
 const addressIn = ({ register, registerService }: WebhookConfig): Reachable['at'] | undefined => register ?? registerService;
@@ -47,7 +46,7 @@ export interface UpkeepParts {
 
 export class Upkeep {
   readonly #configurations: ConfigurationWatch;
-  #unrecorded = 0;
+  readonly #receipts: TamperingReceipts;
   #hasLookedBack = false;
   /** The authority that was registered last: a renewed one is missing for a moment by nobody's fault. */
   #registered = '';
@@ -66,8 +65,12 @@ export class Upkeep {
     private readonly parts: UpkeepParts,
     private serving: ServingCertificate,
   ) {
-    const { api, metrics, logger } = parts;
-    this.#configurations = watchConfigurations(api, () => this.#watched, (tampering) => this.#putRight(tampering), logger, metrics);
+    const { api, context, metrics, logger } = parts;
+    const reactions = { tell: (tampering: Tampering) => this.#tell(tampering), repair: () => void this.#tried(() => this.#register()) };
+    this.#configurations = watchConfigurations(api, () => this.#watched, reactions, logger, metrics);
+    this.#receipts = new TamperingReceipts((tampering) =>
+      recordTampering(context, tampering).catch((error: unknown) => void logger.error('a changed configuration gets no receipt', { code: 'UpkeepFailed', reason: reasonOf(error) })),
+    );
   }
 
   /** Resolves when everything is registered, or it is to stop; looks after it from then on. */
@@ -94,6 +97,7 @@ export class Upkeep {
       clearTimeout(this.#again);
       clearInterval(timer);
       unwatch();
+      this.#receipts.hurry();
     });
   }
 
@@ -142,7 +146,7 @@ export class Upkeep {
     const isFoundAtStart = !this.#hasLookedBack;
     // What this process has begun to write, and not finished, is nobody's tampering.
     const looks = isFoundAtStart ? context.client.policySet().clusters.length > 0 : this.#isKeptUp;
-    for (const tampering of looks ? await tamperingsFound(api, this.#watched) : []) if (!this.#told.has(tampering.kind)) void this.#tell({ ...tampering, isFoundAtStart });
+    for (const tampering of looks ? await tamperingsFound(api, this.#watched) : []) if (!this.#told.has(tampering.kind)) this.#tell({ ...tampering, isFoundAtStart });
     this.#hasLookedBack = true;
     await this.#register();
   }
@@ -179,22 +183,14 @@ export class Upkeep {
     );
   }
 
-  #putRight(tampering: Tampering): Promise<void> {
-    // Neither waits for the other.
-    void this.#tried(() => this.#register());
-    return this.#tell(tampering);
-  }
-
   /** By metric, log and receipt. */
-  async #tell(tampering: Tampering): Promise<void> {
-    const { context, metrics, logger } = this.parts;
+  #tell(tampering: Tampering): void {
+    const { metrics, logger } = this.parts;
     const { kind, hooks } = tampering;
     this.#told.add(kind);
     metrics.tampered.inc({ kind });
     metrics.tamperedAt.setToCurrentTime({ kind });
     logger.error(`${kind} was changed by somebody else`, { code: 'ConfigurationTampered', hooks });
-    this.#unrecorded += 1;
-    await recordTampering(context, tampering, () => this.#unrecorded > MOST_UNRECORDED).catch((error: unknown) => logger.error('a changed configuration gets no receipt', { code: 'UpkeepFailed', reason: reasonOf(error) }));
-    this.#unrecorded -= 1;
+    this.#receipts.add(tampering);
   }
 }
