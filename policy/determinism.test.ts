@@ -18,20 +18,21 @@ function sequence(seed: number): (limit: number) => number {
   };
 }
 
-function someSet(next: (limit: number) => number): PolicySet {
+function someSet(next: (limit: number) => number, protocol: number): PolicySet {
   const region = () => [REGIONS[next(4)]!];
   return aPolicySet({
+    protocol,
     agreements: [anAgreement('pay', { regions: region() })],
     policies: [euOnly, ...Array.from({ length: next(5) }, (_, i) => aPolicy(`p${i}`, { violationAction: next(3) === 0 ? 'audit' : 'reject_workload', rules: [aRule({ match: { sourceRegions: region() }, requirement: next(2) === 0 ? { regions: region() } : { expression: `pod.cpuMillis <= ${next(200)} || node.region == "EU"` } })] }))],
     rules: Array.from({ length: next(8) }, (_, i) => aTrafficRule(`r${i}`, { priority: next(3), light: LIGHTS[next(3)]!, source: { regions: region() }, destination: { regions: region() }, conditions: next(3) === 0 ? { timeWindow: { from: '08:00', to: '12:30' } } : {} })),
   });
 }
 
-function decisions(): string {
+function decisions(protocol: number): string {
   const hash = createHash('sha256');
   for (let seed = 1; seed <= 200; seed += 1) {
     const next = sequence(seed);
-    const set = someSet(next);
+    const set = someSet(next, protocol);
     const facts = someFacts({
       time: NOON + next(86_400_000),
       data: { classification: next(2) === 0 ? 'Restricted' : 'Internal', sourceRegion: REGIONS[next(4)]!, destinationRegions: next(2) === 0 ? [] : [REGIONS[next(4)]!], agreements: next(4) === 0 ? ['pay'] : [] },
@@ -45,11 +46,14 @@ function decisions(): string {
 
 /**
  * What every validator has agreed on. When a change of the rules moves it, verdicts and placements of the past no longer replay:
- * on a running network that is a protocol upgrade, to be switched at a height.
+ * on a running network that is a protocol upgrade, to be switched at a height. That of a version moves only until it is released.
  */
-const AGREED = '8780aaab369be224c3f3c74039bf2099a145a10460a83baf154c15c148a0c397';
+const AGREED = [
+  [1, '8780aaab369be224c3f3c74039bf2099a145a10460a83baf154c15c148a0c397'],
+  [2, 'ff8b0a9f89eccac00b76f1cd1e320d8f610ecfab4f5cc81ccfc2b071957bc33c'],
+] as const;
 
-describe('verdicts and placements', () => {
+describe.each(AGREED)('verdicts and placements under protocol version %i', (protocol, agreed) => {
   const zone = process.env.TZ;
   afterEach(() => {
     if (zone === undefined) delete process.env.TZ;
@@ -57,6 +61,6 @@ describe('verdicts and placements', () => {
   });
   it.each(['UTC', 'Pacific/Kiritimati', 'America/St_Johns'])('are the ones agreed on, in time zone %s too', (name) => {
     process.env.TZ = name;
-    expect(decisions()).toBe(AGREED);
+    expect(decisions(protocol)).toBe(agreed);
   });
 });

@@ -180,24 +180,24 @@ const arbitraryPolicies = fc.uniqueArray(fc.record({ name: fc.stringMatching(/^[
 const arbitraryFacts = fc.record({ sourceRegion: region, destinationRegions: fc.uniqueArray(region), pinned: fc.option(region) })
   .map(({ sourceRegion, destinationRegions, pinned }) => someFacts({ data: { sourceRegion, destinationRegions }, pod: { pinnedRegions: pinned === null ? null : [pinned] } }));
 
-describe('properties of verdicts', () => {
+describe.each([1, 2])('properties of verdicts under protocol version %i', (protocol) => {
   it('do not depend on the order of policies and rules', () => {
     fc.assert(fc.property(arbitraryRules, arbitraryPolicies, arbitraryFacts, (rules, policies, facts) => {
-      const there = evaluate(aPolicySet({ rules, policies }), facts);
-      const back = evaluate(aPolicySet({ rules: rules.toReversed(), policies: policies.toReversed() }), facts);
+      const there = evaluate(aPolicySet({ protocol, rules, policies }), facts);
+      const back = evaluate(aPolicySet({ protocol, rules: rules.toReversed(), policies: policies.toReversed() }), facts);
       expect(back).toEqual(there);
     }));
   });
   it('never turn from Red to Green by one more Red rule', () => {
     fc.assert(fc.property(arbitraryRules, arbitraryFacts, fc.integer({ min: 0, max: 4 }), fc.array(region, { maxLength: 2 }), (rules, facts, priority, regions) => {
-      fc.pre(evaluate(aPolicySet({ rules }), facts).light === 'Red');
+      fc.pre(evaluate(aPolicySet({ protocol, rules }), facts).light === 'Red');
       const more = [...rules, aTrafficRule('zz-more', { light: 'Red', priority, destination: { regions } })];
-      expect(evaluate(aPolicySet({ rules: more }), facts).light).toBe('Red');
+      expect(evaluate(aPolicySet({ protocol, rules: more }), facts).light).toBe('Red');
     }));
   });
   it('are the same every time', () => {
     fc.assert(fc.property(arbitraryRules, arbitraryPolicies, arbitraryFacts, (rules, policies, facts) => {
-      expect(evaluate(aPolicySet({ rules, policies }), structuredClone(facts))).toEqual(evaluate(structuredClone(aPolicySet({ rules, policies })), facts));
+      expect(evaluate(aPolicySet({ protocol, rules, policies }), structuredClone(facts))).toEqual(evaluate(structuredClone(aPolicySet({ protocol, rules, policies })), facts));
     }));
   });
 });

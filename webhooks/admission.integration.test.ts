@@ -4,10 +4,10 @@ import { LABELS } from '../api/labels.js';
 import { ChainError } from '../chain/client/chainError.js';
 import { must, type Kubectl, type KubectlResult } from '../e2e/stack/kubectl.js';
 import { waitFor } from '../e2e/stack/waitFor.js';
-import { IDENTITY, startAdmissionPlane, type AdmissionPlane } from '../e2e/testing/admissionPlane.js';
+import { IDENTITY, newestSet, startAdmissionPlane, type AdmissionPlane } from '../e2e/testing/admissionPlane.js';
 import { as } from '../e2e/testing/attacker.js';
 import { makeAuthority } from './tls/selfMade.js';
-import { policySet, sovereigntySpec, yellowSpec } from './testing/samples.js';
+import { sovereigntySpec, yellowSpec } from './testing/samples.js';
 import type { WebhookStand } from './testing/webhookStand.js';
 
 let on: AdmissionPlane;
@@ -21,7 +21,7 @@ beforeAll(async () => {
 afterAll(() => on?.stop());
 beforeEach(() => {
   stand.chain.verdicts.length = 0;
-  stand.chain.policies = policySet();
+  stand.chain.policies = newestSet();
 });
 
 const podOf: AdmissionPlane['podOf'] = (...given) => on.podOf(...given);
@@ -63,7 +63,7 @@ describe('a pod', () => {
       expect(stored.metadata.labels).toEqual({ ...IDENTITY, [LABELS.cluster]: 'eu-cluster' });
       return (await mutatedHere()) > before ? 'here' : 'by the API server';
     };
-    const { clusters } = policySet();
+    const { clusters } = newestSet();
     await stand.registerIdentity({ clusters });
     await waitFor('the API server to write it', async () => (await given()) === 'by the API server');
     const free = podOf({}, {}, { namespace: 'free' });
@@ -290,20 +290,20 @@ describe('the project’s kinds', () => {
   });
 
   it('stay in force while an agreement requires them', async () => {
-    stand.chain.policies = policySet({ agreements: [] });
+    stand.chain.policies = newestSet({ agreements: [] });
     expect((await create(policy('sovereignty'))).code).toBe(0);
-    stand.chain.policies = policySet();
+    stand.chain.policies = newestSet();
     expectRefused(await kubectl(['delete', 'bisopolicy', 'sovereignty']), 'RequiredByAgreement', 'payments-agreement');
     expectRefused(
       await kubectl(['patch', 'bisopolicy', 'sovereignty', '--type=merge', '-p', '{"spec":{"description":"other"}}']),
       'RequiredByAgreement',
     );
-    stand.chain.policies = policySet({ agreements: [] });
+    stand.chain.policies = newestSet({ agreements: [] });
     expect((await kubectl(['delete', 'bisopolicy', 'sovereignty'])).code).toBe(0);
   });
 
   it('have a status that nobody writes by hand, not even an administrator', async () => {
-    stand.chain.policies = policySet({ agreements: [] });
+    stand.chain.policies = newestSet({ agreements: [] });
     await must(kubectl, ['create', '-f', '-'], JSON.stringify(policy('quiet')));
     const active = JSON.stringify({ status: { state: 'Active' } });
     expectRefused(await kubectl(['patch', 'bisopolicy', 'quiet', '--subresource=status', '--type=merge', '-p', active]), 'StatusEditedByHand', 'by person:');

@@ -14,9 +14,9 @@ import { writeServiceAccountKubeconfig } from '../e2e/stack/serviceAccountKubeco
 import { recordTampering } from './configurationWatch.js';
 import { webhookConfigurations } from './register.js';
 import { tamperedHooks } from './tamperedHooks.js';
-import { IDENTITY } from '../e2e/testing/admissionPlane.js';
+import { IDENTITY, newestSet } from '../e2e/testing/admissionPlane.js';
 import { as, attackedPlane } from '../e2e/testing/attacker.js';
-import { clusterSpec, policySet, sovereigntySpec } from './testing/samples.js';
+import { clusterSpec, sovereigntySpec } from './testing/samples.js';
 import { HOST_NAMESPACES } from './testing/webhookStand.js';
 
 const on = attackedPlane();
@@ -155,7 +155,7 @@ describe('replays', () => {
   });
 
   it('a webhook whose policies are behind cannot get a verdict taken; nothing passes meanwhile', async () => {
-    on.stand.chain.validatorsPolicies = policySet({ policyHeight: 9 });
+    on.stand.chain.validatorsPolicies = newestSet({ policyHeight: 9 });
     const { code, stderr } = await on.create(on.podOf());
     on.stand.chain.validatorsPolicies = undefined;
     expect({ code, stderr }).toEqual({ code: 1, stderr: expect.stringMatching(/denied the request.*validators refused/) as string });
@@ -245,7 +245,7 @@ describe('an emergency', () => {
   };
   /** Restricted EU data on a US node: what the policy refuses. */
   const forbidden = () => on.podOf({ nodeSelector: { [LABELS.region]: 'US' } });
-  const open = (exception: ReturnType<typeof glass>) => (on.stand.chain.policies = policySet({ ...glassed(), rules: [{ name: 'permit', uid: 'u', generation: 1, spec: permitSpec }], exceptions: [exception] }));
+  const open = (exception: ReturnType<typeof glass>) => (on.stand.chain.policies = newestSet({ ...glassed(), rules: [{ name: 'permit', uid: 'u', generation: 1, spec: permitSpec }], exceptions: [exception] }));
 
   it('lets through what enough approvers opened, and says so; a pod that presets its node stays refused', async () => {
     open(glass());
@@ -289,9 +289,9 @@ describe('objects that are law', () => {
   const policy = (name: string) => ({ apiVersion: API_VERSION, kind: 'BisoPolicy', metadata: { name, finalizers: [FINALIZER] }, spec: sovereigntySpec });
 
   it('a policy in force does not go with the whole collection, nor for want of its finalizer', async () => {
-    on.stand.chain.policies = policySet({ agreements: [] });
+    on.stand.chain.policies = newestSet({ agreements: [] });
     await must(kubectl, ['create', '-f', '-'], JSON.stringify(policy('sovereignty')));
-    on.stand.chain.policies = policySet();
+    on.stand.chain.policies = newestSet();
     expectRefused(await kubectl(['delete', '--raw', '/apis/enc.metanode.io/v1alpha1/bisopolicies']), 'RequiredByAgreement', 'policy sovereignty');
     const bare = { metadata: { finalizers: null } };
     expectRefused(await patch('bisopolicy', 'sovereignty', bare), 'FinalizerTaken', BY_A_PERSON);

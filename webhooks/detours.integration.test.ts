@@ -4,9 +4,9 @@ import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { API_VERSION, RUNTIME_LABELS } from '../api/labels.js';
 import { must } from '../e2e/stack/kubectl.js';
+import { newestSet } from '../e2e/testing/admissionPlane.js';
 import { as, attackedPlane } from '../e2e/testing/attacker.js';
 import { OPERATOR_USER } from './ownObjects.js';
-import { policySet } from './testing/samples.js';
 
 const on = attackedPlane('network-plugin');
 const { kubectl, expectRefused, last } = on;
@@ -21,7 +21,7 @@ const LARGEST = Array.from({ length: 13 }, (_, index) => ({ name: `v${index}`, v
 const privileged = (image = 'i') => ({ containers: [{ name: 'a', image, securityContext: { privileged: true } }] });
 
 it('a Workload is held to its agreement’s replicas by kubectl scale too, and by HorizontalPodAutoscalers, which ask for the same', async () => {
-  on.stand.chain.policies = policySet({ agreements: policySet().agreements.map((one) => ({ ...one, spec: { ...one.spec, terms: { ...one.spec.terms, maxReplicas: 3 } } })) });
+  on.stand.chain.policies = newestSet({ agreements: newestSet().agreements.map((one) => ({ ...one, spec: { ...one.spec, terms: { ...one.spec.terms, maxReplicas: 3 } } })) });
   const data = { dataClassification: 'Internal', dataRegion: 'EU', agreementRefs: ['payments-agreement'] };
   const workload = { apiVersion: API_VERSION, kind: 'Workload', metadata: { name: 'scaled', namespace: 'payments' }, spec: { clusterRef: 'eu-cluster', kind: 'Deployment', ...data, template: { spec: { containers: [{ name: 'a', image: 'i' }] } } } };
   await must(kubectl, ['create', '-f', '-'], JSON.stringify(workload));

@@ -4,10 +4,10 @@ import type { EncClusterSpec } from '../api/index.js';
 import { API_VERSION, ENDPOINTS_ANNOTATION, LABELS, RUNTIME_LABELS, SLICE_LABELS } from '../api/labels.js';
 import { ChainError } from '../chain/client/chainError.js';
 import { must, type KubectlResult } from '../e2e/stack/kubectl.js';
-import { IDENTITY } from '../e2e/testing/admissionPlane.js';
+import { IDENTITY, newestSet } from '../e2e/testing/admissionPlane.js';
 import { as, attackedPlane } from '../e2e/testing/attacker.js';
 import { OPERATOR_USER } from './ownObjects.js';
-import { clusterSpec, ENFORCED, policySet, sovereigntySpec } from './testing/samples.js';
+import { clusterSpec, ENFORCED, sovereigntySpec } from './testing/samples.js';
 
 const on = attackedPlane('network-plugin');
 const { kubectl, expectRefused, last } = on;
@@ -200,7 +200,7 @@ describe('whom the law speaks of', () => {
   it('is not changed by other labels of a namespace: not by a policy’s selector, nor by whose data it holds', async () => {
     const [rule] = sovereigntySpec.rules;
     const spec = { ...sovereigntySpec, rules: [{ ...rule!, match: { namespaceSelector: { matchLabels: { tier: 'production' } } } }] };
-    on.stand.chain.policies = policySet({ policies: [{ name: 'production', uid: 'u', generation: 1, spec }] });
+    on.stand.chain.policies = newestSet({ policies: [{ name: 'production', uid: 'u', generation: 1, spec }] });
     const name = 'relabelled';
     const labels = { ...ENFORCED, tier: 'production', [LABELS.party]: 'bank' };
     await must(kubectl, ['create', '-f', '-'], JSON.stringify({ apiVersion: 'v1', kind: 'Namespace', metadata: { name, labels } }));

@@ -1,6 +1,8 @@
 // A bare API server with the webhooks before it, an enforced and a free namespace, and the commands that tests give it.
 import path from 'node:path';
 import { LABELS } from '../../api/labels.js';
+import { SUPPORTED_PROTOCOL } from '../../chain/ledger/protocol/protocol.js';
+import type { PolicySet } from '../../policy/types.js';
 import { startControlPlane, type ControlPlaneOptions } from '../cluster/controlPlane.js';
 import { kubectlFor, must, type KubectlResult } from '../stack/kubectl.js';
 import { checkout } from '../stack/layout.js';
@@ -9,6 +11,9 @@ import { policySet } from '../../webhooks/testing/samples.js';
 import { WebhookStand } from '../../webhooks/testing/webhookStand.js';
 
 export const IDENTITY = { [LABELS.dataClassification]: 'Restricted', [LABELS.dataRegion]: 'EU' };
+
+/** The sample policies under the protocol version that a new chain begins with. */
+export const newestSet = (changes: Partial<PolicySet> = {}): PolicySet => policySet({ protocol: SUPPORTED_PROTOCOL, ...changes });
 
 export interface TestPod {
   metadata: { uid: string; labels: Record<string, string>; annotations?: Record<string, string> };
@@ -29,7 +34,7 @@ export async function startAdmissionPlane(options: ControlPlaneOptions = {}) {
     const namespace = { apiVersion: 'v1', kind: 'Namespace', metadata: { name, labels: { [LABELS.enforced]: label } } };
     await must(kubectl, ['create', '-f', '-'], JSON.stringify(namespace));
   }
-  const stand = new WebhookStand(kubeconfig, policySet());
+  const stand = new WebhookStand(kubeconfig, newestSet());
   await stand.start();
   let names = 0;
   const create = (object: object, ...flags: string[]): Promise<KubectlResult> => kubectl(['create', ...flags, '-f', '-'], JSON.stringify(object));

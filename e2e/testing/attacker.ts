@@ -2,10 +2,9 @@
 import { afterAll, beforeAll, beforeEach, expect } from 'vitest';
 import { LABELS } from '../../api/labels.js';
 import { stateKeys } from '../../chain/types.js';
-import { policySet } from '../../webhooks/testing/samples.js';
 import type { WebhookStand } from '../../webhooks/testing/webhookStand.js';
 import { must, type Kubectl, type KubectlResult } from '../stack/kubectl.js';
-import { IDENTITY, startAdmissionPlane, type AdmissionPlane } from './admissionPlane.js';
+import { IDENTITY, newestSet, startAdmissionPlane, type AdmissionPlane } from './admissionPlane.js';
 
 /** The API server lets this user do anything; only admission stands between. */
 export const as = (user: string, ...groups: string[]) => [`--as=${user}`, ...groups.map((group) => `--as-group=${group}`)];
@@ -20,7 +19,7 @@ export function attackedPlane(...namespaces: string[]) {
   afterAll(() => plane?.stop());
   beforeEach(() => {
     on.stand.chain.verdicts.length = 0;
-    on.stand.chain.policies = policySet();
+    on.stand.chain.policies = newestSet();
   });
   const kubectl: Kubectl = (...given) => plane!.kubectl(...given);
   const podOf: AdmissionPlane['podOf'] = (...given) => plane!.podOf(...given);
