@@ -1,4 +1,5 @@
 // The attack list of a security reviewer, against a real API server: each way past the checks is refused with a receipt, or shown to gain nothing.
+// Those that only real validators stop are in main.integration.test.ts: replicas of different policies, DaemonSets, a verdict for another spec.
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { withDefaults } from '../api/defaults.js';
@@ -152,13 +153,6 @@ describe('replays', () => {
     // Under the old uid the certificate is right, but the API server has no such pod.
     expect((await bind(name, uid)).stderr).toMatch(/Conflict|precondition|UID/i);
     expect((await on.read(name)).spec.nodeName).toBeUndefined();
-  });
-
-  it('a webhook whose policies are behind cannot get a verdict taken; nothing passes meanwhile', async () => {
-    on.stand.chain.validatorsPolicies = newestSet({ policyHeight: 9 });
-    const { code, stderr } = await on.create(on.podOf());
-    on.stand.chain.validatorsPolicies = undefined;
-    expect({ code, stderr }).toEqual({ code: 1, stderr: expect.stringMatching(/denied the request.*validators refused/) as string });
   });
 });
 

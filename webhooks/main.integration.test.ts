@@ -1,23 +1,31 @@
 // The program itself before a real API server and four real validators: its receipts are on the chain, and it outlives theirs and its own deaths.
 import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
-import { chmodSync, copyFileSync, existsSync, statSync } from 'node:fs';
+import { chmodSync, copyFileSync, cpSync, existsSync, statSync } from 'node:fs';
 import { createServer } from 'node:net';
 import path from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { withDefaults } from '../api/defaults.js';
-import { LABELS } from '../api/labels.js';
+import { LABELS, SCHEDULER_NAME } from '../api/labels.js';
 import { createChainClient } from '../chain/client/chainClient.js';
+import { createNodeKey } from '../chain/client/keyFile.js';
+import { podSpecHash } from '../chain/client/podSpecHash.js';
 import { predicateOf } from '../chain/client/predicateOf.js';
+import { signNodeCommitment } from '../chain/client/nodeCommitment.js';
 import type { ChainClient } from '../chain/client/types.js';
-import type { Payloads, TransactionType } from '../chain/types.js';
+import { nodeCommit, nodeReport } from '../chain/ledger/testing/samplePayloads.js';
+import { stateKeys, VERDICT_WINDOW_MS, type AdmissionRecord, type Payloads, type TransactionType } from '../chain/types.js';
 import { ProcessSet, until } from '../chain/node/testing/processSet.js';
 import { freePorts } from '../chain/node/testing/freePorts.js';
+import { oneWayLines } from '../chain/node/testing/oneWayLines.js';
 import { startControlPlane, type ControlPlane } from '../e2e/cluster/controlPlane.js';
-import { kubectlFor, must, type Kubectl } from '../e2e/stack/kubectl.js';
+import { Balancer } from '../e2e/faults/balancer.js';
+import { getJson, kubectlFor, must, type Kubectl, type KubectlResult } from '../e2e/stack/kubectl.js';
 import { checkout } from '../e2e/stack/layout.js';
 import { writeServiceAccountKubeconfig } from '../e2e/stack/serviceAccountKubeconfig.js';
 import { kubeApiFromFile } from '../kube/kubeApiFromFile.js';
-import { RESOURCES } from '../kube/kubeObject.js';
+import { RESOURCES, type Pod } from '../kube/kubeObject.js';
+import { ownLabel } from '../policy/placement/ownLabel.js';
 import { predicateIn } from '../receipts/predicateIn.js';
 import type { Hooked } from './tamperedHooks.js';
 import { clusterSpec, sovereigntySpec } from './testing/samples.js';
@@ -37,7 +45,10 @@ let client: ChainClient;
 let server: ChildProcess;
 let ports: number[];
 let names = 0;
+/** A second replica, which hears of no block since the policy sovereignty was last put in force. */
+let behind: { replica: ChildProcess; port: number; policyHeight: number; since: number; close(): void } | undefined;
 
+/** Without those that are changed to ''. */
 const flags = (changes: Record<string, string> = {}) =>
   Object.entries({
     '--kubeconfig': path.join(plane.folder, 'webhooks.kubeconfig'),
@@ -50,10 +61,12 @@ const flags = (changes: Record<string, string> = {}) =>
     '--state-dir': path.join(plane.folder, 'webhooks'),
     '--log-level': 'warn',
     ...changes,
-  }).flat();
+  }).filter(([, value]) => value !== '').flat();
+const launch = (changes?: Record<string, string>) => spawn(process.execPath, [MAIN, ...flags(changes)], { stdio: 'ignore' });
+const ready = (port: number) => until('the webhooks to be ready', async () => (await fetch(`http://127.0.0.1:${port}/readyz`)).ok);
 const start = async () => {
-  server = spawn(process.execPath, [MAIN, ...flags()], { stdio: 'ignore' });
-  await until('the webhooks to be ready', async () => (await fetch(`http://127.0.0.1:${ports[1]}/readyz`)).ok);
+  server = launch();
+  await ready(ports[1]!);
 };
 const end = (signal: NodeJS.Signals) =>
   new Promise<number | null>((resolve) => {
@@ -79,10 +92,47 @@ const receiptOf = (name: string) =>
   });
 /** What the receipts of a webhook configuration say, the newest first. */
 const told = async (kind: string) => (await client.receiptsFor({ kind, namespace: '', name: 'enc-mainnet' }, 10)).map((bundle) => predicateOf(bundle).reason);
+const stored = async (name: string) => (await getJson<Pod>(kubectl, ['pod', name, '-n', 'payments']))!;
+const onChain = async (receiptId: string) => predicateOf(await until(`receipt ${receiptId}`, () => client.receipt(receiptId)));
+/** The receipt that a refusal names. */
+const refusalOf = ({ stderr }: KubectlResult) => onChain(/denied the request.*\(receipt ([0-9a-f]{64})\)/.exec(stderr)?.[1] ?? expect.unreachable(`no refusal with a receipt: ${stderr}`));
+const admissionOf = ({ metadata }: Pod) => until(`the admission of ${metadata.name}`, async () => (await client.getState<AdmissionRecord>(stateKeys.admission(metadata.uid))).value);
+/** As the operator asks for it; resolves with its receipt. */
+async function placement(one: Pod) {
+  await admissionOf(one);
+  return onChain((await client.submit('placement.request', { podUid: one.metadata.uid, specHash: podSpecHash(one), attempt: 0 })).receiptId);
+}
+const bind = ({ metadata: { name, uid } }: Pod, node: string) =>
+  kubectl(['create', '--raw', `/api/v1/namespaces/payments/pods/${name}/binding`, '-f', '-'], JSON.stringify({ apiVersion: 'v1', kind: 'Binding', metadata: { name, uid }, target: { kind: 'Node', name: node } }));
+const refusedFor = (words: string) => ({ outcome: 'refused', reason: expect.stringContaining(words) as string });
+const inTheUs = () => pod({ nodeSelector: { [LABELS.region]: 'US' } });
+
+/** With the API server asking the replica that is behind, as a Service may have it do. */
+async function askingBehind<T>(ask: () => Promise<T>): Promise<T> {
+  await end('SIGKILL');
+  const service = await Balancer.listen(ports[0]!, [behind!.port]);
+  try {
+    return await ask();
+  } finally {
+    await service.close();
+    await start();
+  }
+}
+
+async function joinNodes(): Promise<void> {
+  const owner = createChainClient({ endpoints: set.all.map((index) => set.endpoint(index)), genesis: set.genesis, key: set.key('node-operator') });
+  await owner.start();
+  for (const [name, region] of [['eu-1', 'EU'], ['us-1', 'US']] as const) {
+    await must(kubectl, ['create', '-f', '-'], JSON.stringify({ apiVersion: 'v1', kind: 'Node', metadata: { name } }));
+    await (await owner.submit('node.commit', signNodeCommitment({ ...nodeCommit(name, { region, zone: '' }), chainId: owner.chainId }, createNodeKey().privateKey))).finalised();
+    await final('node.report', nodeReport(name, { labels: { [ownLabel(LABELS.region)]: region } }));
+  }
+  await owner.stop();
+}
 
 beforeAll(async () => {
   if (!existsSync(MAIN)) throw new Error(`${MAIN} is missing: run "make build" first`);
-  [plane, set] = await Promise.all([startControlPlane(), ProcessSet.create(4, '--block-time', '500ms')]);
+  [plane, set] = await Promise.all([startControlPlane({ controllerManager: true }), ProcessSet.create(4, '--block-time', '500ms')]);
   set.start(...set.all);
   ports = await freePorts(2);
   kubectl = kubectlFor(plane.kubeconfig, plane.binDir);
@@ -102,9 +152,11 @@ beforeAll(async () => {
   client = createChainClient({ endpoints: set.all.map((index) => set.endpoint(index)), genesis: set.genesis, key: set.key('operator') });
   await client.start();
   await final('cluster.put', { name: 'eu-cluster', uid: 'c1', generation: 1, spec: clusterSpec });
-  await start();
+  await Promise.all([start(), joinNodes(), until('the service account', () => getJson(kubectl, ['serviceaccount', 'default', '-n', 'payments']))]);
 });
 afterAll(async () => {
+  behind?.replica.kill('SIGKILL');
+  behind?.close();
   if (server && server.exitCode === null) await end('SIGKILL');
   await client?.stop();
   await set?.destroy();
@@ -133,12 +185,52 @@ describe('the webhook server', () => {
   });
 
   it('judges by a policy as soon as it is in force', async () => {
-    const asked = () => pod({ nodeSelector: { [LABELS.region]: 'US' } });
-    expect((await create(asked())).code).not.toBe(0);
+    expect((await create(inTheUs())).code).not.toBe(0);
     await final('rule.put', { name: 'us', uid: 'r1', generation: 1, spec: greenSpec });
-    await until('the rule to be followed', async () => (await create(asked())).code === 0);
+    await until('the rule to be followed', async () => (await create(inTheUs())).code === 0);
     await final('policy.put', { name: 'sovereignty', uid: 'p1', generation: 1, spec: sovereigntySpec });
-    await until('the policy to be followed', async () => (await create(asked())).stderr.includes('BisoPolicy sovereignty/stays'));
+    await until('the policy to be followed', async () => (await create(inTheUs())).stderr.includes('BisoPolicy sovereignty/stays'));
+  });
+
+  it('of two replicas, the one that has just missed a policy admits by the former ones, but its pod gets no node that is forbidden now', async () => {
+    await final('policy.remove', { name: 'sovereignty', uid: 'p1' });
+    const [lines, [port, metricsPort]] = [await oneWayLines(set.all.map((index) => set.endpoint(index))), (await freePorts(2)) as [number, number]];
+    // For the certificate, which the API server trusts.
+    const folder = path.join(plane.folder, 'behind');
+    cpSync(path.join(plane.folder, 'webhooks'), folder, { recursive: true });
+    await client.catchUp();
+    const replica = launch({ '--chain-endpoints': lines.endpoints.join(','), '--port': String(port), '--metrics-port': String(metricsPort), '--register': '', '--state-dir': folder });
+    behind = { replica, port, policyHeight: client.policySet().policyHeight, since: 0, close: lines.close };
+    await ready(metricsPort);
+    lines.withholdBlocks();
+    await final('policy.put', { name: 'sovereignty', uid: 'p2', generation: 1, spec: sovereigntySpec });
+    behind.since = Date.now();
+
+    const wanted = inTheUs();
+    await askingBehind(() => must(kubectl, ['create', '-f', '-'], JSON.stringify(wanted)));
+    expect(await refusalOf(await create(inTheUs()))).toMatchObject(refusedFor('sovereignty/stays'));
+    const slipped = await stored(wanted.metadata.name);
+    expect((await admissionOf(slipped)).policyHeight).toBe(behind.policyHeight);
+    expect(await placement(slipped)).toMatchObject({ code: 'RefusedByPolicy', ...refusedFor('sovereignty/stays') });
+    expect(await refusalOf(await bind(slipped, 'us-1'))).toMatchObject(refusedFor('no certified decision'));
+  });
+
+  it('gets the pod that the DaemonSet controller pins to a node of a forbidden region neither placed nor bound, but the other one', async () => {
+    const { metadata, spec } = pod({ tolerations: [{ operator: 'Exists' }] });
+    const template = { metadata: { labels: { ...metadata.labels, app: 'agent' } }, spec };
+    await must(kubectl, ['create', '-f', '-'], JSON.stringify({ apiVersion: 'apps/v1', kind: 'DaemonSet', metadata, spec: { selector: { matchLabels: { app: 'agent' } }, template } }));
+    const pinnedTo = (node: string) =>
+      until(`the pod for ${node}`, async () => {
+        const { items } = (await getJson<{ items: Pod[] }>(kubectl, ['pods', '-n', 'payments', '-l', 'app=agent']))!;
+        return items.find((one) => JSON.stringify(one.spec).includes(`"matchFields":[{"key":"metadata.name","operator":"In","values":["${node}"]}]`));
+      });
+    const [eu, us] = [await pinnedTo('eu-1'), await pinnedTo('us-1')];
+    expect(us.spec.schedulerName).toBe(SCHEDULER_NAME);
+    expect(await placement(us)).toMatchObject({ code: 'Waiting', reason: expect.stringContaining('sovereignty') as string });
+    expect(await refusalOf(await bind(us, 'us-1'))).toMatchObject(refusedFor('no certified decision'));
+    expect(await placement(eu)).toMatchObject({ code: 'Placed', details: { node: 'eu-1' } });
+    expect(await refusalOf(await bind(eu, 'us-1'))).toMatchObject(refusedFor('the certified decision places the pod on eu-1'));
+    expect(await bind(eu, 'eu-1')).toMatchObject({ code: 0 });
   });
 
   it('goes on with one validator killed, refuses and says who is silent with three, and goes on when they are back', async () => {
@@ -190,6 +282,20 @@ describe('the webhook server', () => {
     expect(await told(kind)).toEqual([expect.stringContaining('was changed by'), expect.stringContaining('(evictions.enc.metanode.io)'), ...before]);
   });
 
+  it('has a verdict hold for the spec that it was given for: a pod whose image was changed past it is neither placed nor bound', async () => {
+    const { name } = JSON.parse(await must(kubectl, ['create', '-f', '-', '-o', 'jsonpath={.metadata}'], JSON.stringify(pod()))) as Pod['metadata'];
+    const admitted = await stored(name);
+    expect((await admissionOf(admitted)).facts.object.specHash).toBe(podSpecHash(admitted));
+    await end('SIGKILL');
+    await must(kubectl, ['delete', 'validatingwebhookconfiguration', 'enc-mainnet']);
+    await until('the image to be changed', async () => (await kubectl(['set', 'image', `pod/${name}`, '-n', 'payments', 'main=other:1'])).code === 0);
+    await start();
+    await until('to be asked again', async () => (await create(pod({ nodeName: 'us-1' }))).stderr.includes('NodeNamePreset'));
+    const changed = await stored(name);
+    expect(await placement(changed)).toMatchObject({ outcome: 'refused', code: 'SpecChanged' });
+    expect(await refusalOf(await bind(changed, 'eu-1'))).toMatchObject(refusedFor('no certified decision'));
+  });
+
   it('puts its registration right when it starts, and ends in good order', async () => {
     await must(kubectl, ['delete', 'validatingwebhookconfiguration,mutatingwebhookconfiguration', 'enc-mainnet']);
     expect(await end('SIGTERM')).toBe(0);
@@ -235,4 +341,14 @@ describe('a wrong command line ends with code 2 and one line', () => {
       line: expect.stringMatching(`--port ${port}: the port on 127.0.0.1 is in use`) as string,
     });
   });
+});
+
+// The last, for it needs a minute to have passed.
+it('a replica that has missed a policy for longer than validators take its verdicts admits nothing, and can leave no receipt', async () => {
+  await sleep(Math.max(0, behind!.since + VERDICT_WINDOW_MS - Date.now()));
+  let late = inTheUs();
+  // Validators go by the time of their last block.
+  const { stderr } = await askingBehind(() => until('a refusal', () => create((late = inTheUs())).then((result) => result.stderr.includes('denied the request') && result)));
+  expect(stderr).toContain(`verdict.policyHeight ${behind!.policyHeight} was replaced more than ${VERDICT_WINDOW_MS} ms ago`);
+  expect(await client.receiptsFor({ kind: 'Pod', namespace: 'payments', name: late.metadata.name }, 1)).toEqual([]);
 });
