@@ -8,7 +8,7 @@ import { waitFor } from '../stack/waitFor.js';
 import { withStory } from '../story/context.js';
 import { clusterRegisters } from '../story/facts/foundations.js';
 import { pidOf } from './pidOf.js';
-import { startStack, type RunningStack } from './runningStack.js';
+import { NO_REAL_NODE, startStack, type RunningStack } from './runningStack.js';
 
 const [PLAIN, TLS] = [8080, 8443];
 const BOTH = [PLAIN, TLS];
@@ -58,7 +58,7 @@ beforeAll(async () => {
   await withStory(stack, clusterRegisters);
   [receiver, encrypting, careless] = await Promise.all([running('receiver', 'Public', 'EU'), running('encrypting', 'Internal', 'US', { [ENCRYPTION_LABEL]: 'required' }), running('careless', 'Internal', 'APAC')]);
 });
-beforeEach(({ skip }) => skip(stack.cluster.realNodes.length === 0, 'this machine allows no real node'));
+beforeEach(({ skip }) => skip(stack.cluster.realNodes.length === 0, NO_REAL_NODE));
 afterAll(async () => stack?.stop());
 
 it('where no rule speaks, Internal data goes everywhere', async () => {

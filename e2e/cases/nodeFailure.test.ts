@@ -12,7 +12,7 @@ import { getJson, kubectlFor, must, type Kubectl } from '../stack/kubectl.js';
 import { waitFor } from '../stack/waitFor.js';
 import { withStory } from '../story/context.js';
 import { agreementIsDeployed, clusterRegisters, policiesBecomeActive } from '../story/facts/foundations.js';
-import { startStack, type RunningStack } from './runningStack.js';
+import { NO_REAL_NODE, startStack, type RunningStack } from './runningStack.js';
 
 const RECOVERED_WITHIN_MS = 30_000;
 const REPLICAS = 4;
@@ -118,9 +118,8 @@ afterAll(async () => {
 });
 
 describe('a file on a node', () => {
-  it('puts no pod into a namespace that is enforced, and what its kubelet runs all the same is found and on record', async () => {
-    const [real] = stack.cluster.realNodes;
-    if (real === undefined) return;
+  it('puts no pod into a namespace that is enforced, and what its kubelet runs all the same is found and on record', async ({ skip }) => {
+    const real = stack.cluster.realNodes[0] ?? skip(NO_REAL_NODE);
     const file = path.join(localLayout(stack.layout.clusterDir).staticPods, 'hidden.json');
     const containers = [{ name: 'main', image: 'enc.local/demo:1', imagePullPolicy: 'Never' }];
     writeFileSync(file, JSON.stringify({ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'hidden', namespace: 'payments' }, spec: { containers } }));
@@ -140,10 +139,8 @@ describe('a node that fails', () => {
     expect(receipts).toContain(`node ${SIMULATED} is lost: it was not heard`);
   });
 
-  it('whose kubelet is killed is given up by its agent, and its pods run elsewhere in time', async () => {
-    const [real] = stack.cluster.realNodes;
-    // Where the machine allows no real node, a kubelet that can be killed is not there; the run says so when it begins.
-    if (real === undefined) return;
+  it('whose kubelet is killed is given up by its agent, and its pods run elsewhere in time', async ({ skip }) => {
+    const real = stack.cluster.realNodes[0] ?? skip(NO_REAL_NODE);
     const layout = localLayout(stack.layout.clusterDir);
     const { pid } = new Programs(layout.pids, layout.logs).running('kubelet')!;
     const took = await recovery('killed', real, () => process.kill(pid, 'SIGKILL'));

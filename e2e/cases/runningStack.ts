@@ -8,6 +8,8 @@ import { printedProgress } from '../stack/progress.js';
 import { down, up } from '../stack/stack.js';
 
 export const VALIDATORS = 4;
+/** Why a case that needs a kubelet is shown as not run, rather than as passed. */
+export const NO_REAL_NODE = 'no real node: that takes root, and make down if the cluster of make up has it';
 const PORT_OFFSET = 2_000;
 
 export interface RunningStack {

@@ -2,13 +2,13 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import http from 'node:http';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { createChainClient } from '../../chain/client/chainClient.js';
 import { stateKeys, type Genesis, type LoadBalancingDecision } from '../../chain/types.js';
 import { getJson, kubectlFor, must, type Kubectl } from '../stack/kubectl.js';
 import { waitFor } from '../stack/waitFor.js';
 import { pidOf } from './pidOf.js';
-import { startStack, type RunningStack } from './runningStack.js';
+import { NO_REAL_NODE, startStack, type RunningStack } from './runningStack.js';
 
 const SERVICE = 'shop/api';
 const RESOLVER = { dns: 23_153, http: 23_154 };
@@ -102,11 +102,9 @@ afterAll(async () => {
 });
 
 describe('a Service whose calls the chain shares', () => {
-  /** Where the machine allows no real node, no pod answers; the run says so when it begins. */
-  const lacksNode = () => stack.cluster.realNodes.length === 0;
+  beforeEach(({ skip }) => skip(stack.cluster.realNodes.length === 0, NO_REAL_NODE));
 
   it('is served by its pods at its cluster address, with no address typed anywhere', async () => {
-    if (lacksNode()) return;
     const pods = await waitFor('two pods of the Service to be ready', async () => {
       const ready = await readyPods();
       return ready.length === 2 && ready;
@@ -119,7 +117,6 @@ describe('a Service whose calls the chain shares', () => {
   });
 
   it('loses no caller for long when a pod hangs, and has it back when it answers', async () => {
-    if (lacksNode()) return;
     const [first, ...others] = await readyPods();
     const stopCalling = keepCalling();
     hung = pidOf(first!);
@@ -140,7 +137,6 @@ describe('a Service whose calls the chain shares', () => {
   });
 
   it('follows its pods when one is deleted', async () => {
-    if (lacksNode()) return;
     const [first, ...others] = await readyPods();
     const began = performance.now();
     await must(kubectl, ['delete', 'pod', first!.metadata.name, '-n', 'shop', '--wait=false']);
