@@ -105,7 +105,7 @@ it('tells of a Red rule that forbids what keeps to a limit, and of no other', ()
 });
 
 it.each<[Partial<TrafficRuleSpec>, RegExp | undefined]>([
-  [{ conditions: { maxBytesPerSecond: 1 } }, /^asks for maxBytesPerSecond, .* opens none of their flows/],
+  [{ conditions: { maxBytesPerSecond: 1 } }, /^asks for maxBytesPerSecond, .* opens none of their flows, unless the network enforces rate-limit;/],
   [{ light: 'Red', conditions: { expression: '!flow.healthy' } }, /^asks for flow.healthy, .* closes their flows/],
   [{ light: 'Red', conditions: { healthy: false, expression: 'request.operation == "FLOW"' } }, undefined],
   [{ conditions: { encrypted: true } }, undefined],

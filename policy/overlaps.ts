@@ -161,7 +161,8 @@ export function unmeasuredConditions(set: PolicySet, { spec: { light, conditions
     ?? /\bflow\.(?:requestsPerSecond|bytesPerSecond|budget|healthy)\b/.exec(expression)?.[0];
   if (asked === undefined || expression.includes('FLOW') || protocolOf(set) < 2) return [];
   const effect = light === 'Red' ? 'closes their flows whatever that is' : 'opens none of their flows';
-  return [`asks for ${asked}, which nothing measures of what pods send, and so ${effect}; if it is for the traffic light service alone, add request.operation == "FLOW" to conditions.expression`];
+  const unless = asked.endsWith('PerSecond') ? ', unless the network enforces rate-limit' : '';
+  return [`asks for ${asked}, which nothing measures of what pods send, and so ${effect}${unless}; if it is for the traffic light service alone, add request.operation == "FLOW" to conditions.expression`];
 }
 
 /** No pod matches both rules. */

@@ -1,8 +1,11 @@
 # Required by the orchestration agreement (7.1, 7.2). A pod declares that it speaks only encrypted protocols by a label that cannot be
 # taken off once it is admitted. The BisoPolicy refuses a pod that says it sends abroad without that label, and cuts off one that runs.
-# The TrafficRules hold pods to it, whatever they say: other regions are closed without the label, and with it all but their TLS ports.
-# Like every pod that may not send everywhere, these then reach nothing outside the enforced namespaces but DNS, unless you open it:
-# see "Network policies" in docs/enforcement.md.
+#
+# The TrafficRules hold pods to it, whatever they say: other regions are closed without the label, and under protocol version 2, with it all
+# but their TLS ports. For data of Global, every region is another one. Before you apply them:
+# - Pods that they limit reach nothing outside the enforced namespaces but DNS: not the Kubernetes API, a mesh's control plane or the
+#   internet. Open what they need first ("Network policies" in docs/enforcement.md).
+# - An exception from the BisoPolicy is none from them, and an agreement that requires the BisoPolicy does not keep them from being deleted.
 apiVersion: enc.metanode.io/v1alpha1
 kind: BisoPolicy
 metadata:

@@ -1,5 +1,6 @@
 # Data flows between the EU and the US: what is public goes, what is internal goes under safeguards and slowly, what is confidential needs a second
-# approval and an end, what is restricted stays. The rate of confidential flows is looked at when one is decided on.
+# approval and an end, what is restricted stays. The rate of confidential flows is looked at when the traffic light service is asked about one;
+# those of pods stay closed unless a service mesh enforces both second-approval and rate-limit.
 apiVersion: enc.metanode.io/v1alpha1
 kind: TrafficRule
 metadata:
