@@ -1,5 +1,6 @@
 // Has every tampering told by a receipt, but not each by its own: whoever writes without pause must fill neither the chain nor the memory.
 import { setTimeout as sleep } from 'node:timers/promises';
+import { Pacer } from '../api/pacer.js';
 import type { Tampering } from './configurationWatch.js';
 
 /** Of one kind: a receipt so often, after so many that did not wait. */
@@ -15,8 +16,7 @@ interface Line {
   /** All that came since the last receipt was begun. */
   waiting: Tampering | undefined;
   isBusy: boolean;
-  /** When the next receipt may be begun. */
-  dueAt: number;
+  pacer: Pacer;
 }
 
 export class TamperingReceipts {
@@ -27,7 +27,7 @@ export class TamperingReceipts {
   constructor(private readonly record: (tampering: Tampering) => Promise<void>) {}
 
   add(tampering: Tampering): void {
-    const line = this.#lines.get(tampering.kind) ?? { waiting: undefined, isBusy: false, dueAt: -Infinity };
+    const line = this.#lines.get(tampering.kind) ?? { waiting: undefined, isBusy: false, pacer: new Pacer(PACE) };
     this.#lines.set(tampering.kind, line);
     line.waiting = line.waiting ? merged(line.waiting, tampering) : tampering;
     if (!line.isBusy) void this.#work(line);
@@ -41,9 +41,8 @@ export class TamperingReceipts {
   async #work(line: Line): Promise<void> {
     line.isBusy = true;
     while (line.waiting) {
-      const waits = line.dueAt - performance.now();
+      const waits = line.pacer.take();
       if (waits > 0) await sleep(waits, undefined, { signal: this.#hurried.signal, ref: false }).catch(() => undefined);
-      line.dueAt = Math.max(line.dueAt, performance.now() - (PACE.atOnce - 1) * PACE.everyMs) + PACE.everyMs;
       const tampering = line.waiting;
       line.waiting = undefined;
       await this.record(tampering);

@@ -1,4 +1,5 @@
 // Writes the PolicyReport of one Workload, or of a controller or pod without one, when what policy says of it has changed, and now and then while that is a failure. Keys are subjects.
+import { Pacer } from '../../api/pacer.js';
 import { boundedCache } from '../../api/boundedCache.js';
 import type { Workload } from '../../api/index.js';
 import { API_VERSION } from '../../api/labels.js';
@@ -51,8 +52,7 @@ export class ReportReconciler implements Reconciler {
   readonly #without = new Set<string>();
   readonly #doubted = boundedCache<true>(10_000, { ttl: LATE_MS });
   #listed: Promise<Set<string> | undefined> | undefined;
-  /** When the last write would be due if none went at once. */
-  #dueAt = -Infinity;
+  readonly #writes = new Pacer(WRITES);
 
   constructor(
     private readonly api: KubeApi,
@@ -130,7 +130,8 @@ export class ReportReconciler implements Reconciler {
 
   async #put(report: PolicyReport, onlyIfThere: boolean): Promise<boolean> {
     const { name, namespace } = report.metadata;
-    await this.#turn();
+    const waitMs = this.#writes.take();
+    if (waitMs > 0) await new Promise((resolve) => setTimeout(resolve, waitMs));
     try {
       await (onlyIfThere ? this.api.patch(RESOURCES.PolicyReport.path(name, namespace), 'application/merge-patch+json', report) : serverSideApply(this.api, RESOURCES.PolicyReport, report));
       return true;
@@ -138,13 +139,6 @@ export class ReportReconciler implements Reconciler {
       if (isKubeError(error, 'NotFound')) return false;
       throw error;
     }
-  }
-
-  async #turn(): Promise<void> {
-    const now = performance.now();
-    this.#dueAt = Math.max(now, this.#dueAt) + WRITES.everyMs;
-    const waitMs = this.#dueAt - now - WRITES.atOnce * WRITES.everyMs;
-    if (waitMs > 0) await new Promise((resolve) => setTimeout(resolve, waitMs));
   }
 
   /** namespace/name of the reports that earlier leaders made; undefined where that fails, and each pod's is looked for. */
