@@ -55,7 +55,7 @@ describe('kubectl enc agreement', () => {
     const policy = (description: string, name = NAME) => ({ ...sample('BisoPolicy'), metadata: { name }, spec: { ...sample('BisoPolicy').spec, description } });
     async function signing() {
       const { bank, processor, file } = await prepared();
-      const folder = temporaryFolder({ 'strict.yaml': stringify(policy('strict')), 'weak.yaml': stringify(policy('weak')), 'other.yaml': stringify(policy('strict', 'other')), 'twice.yaml': `${stringify(policy('strict'))}spec: {}\n` });
+      const folder = temporaryFolder({ 'strict.yaml': stringify(policy('strict')), 'weak.yaml': stringify(policy('weak')), 'ruled.yaml': `${stringify(policy('strict'))}---\n${stringify(sample('TrafficRule'))}`, 'rule.yaml': stringify(sample('TrafficRule')), 'other.yaml': stringify(policy('strict', 'other')), 'twice.yaml': `${stringify(policy('strict'))}spec: {}\n` });
       const agreement = file('agreement.yaml');
       const as = (party: string, key: string) => (...policies: string[]) =>
         run('sign', agreement, '--party', party, '--key', key, '-o', agreement, ...policies.flatMap((name) => ['--policies', path.join(folder, name)]));
@@ -71,6 +71,12 @@ describe('kubectl enc agreement', () => {
       expect((await processor()).text).toMatch(/policyHashes was not compared/);
       await processor('strict.yaml');
       expect(verifyAgreementSignatures(spec())).toEqual({ errors: [], missing: [] });
+    });
+
+    it('says that a TrafficRule in the file of a required policy is not signed for', async () => {
+      const { bank, processor } = await signing();
+      expect((await bank('ruled.yaml')).text).toMatch(new RegExp(`^not signed for: TrafficRule ${sample('TrafficRule').metadata.name} in .*ruled\\.yaml;`, 'm'));
+      expect((await processor('strict.yaml', 'rule.yaml')).text).toMatch(/^(?![^]*TrafficRule)[^]*all parties have signed/);
     });
 
     it('signs for no text that says a thing twice', async () => expect(await (await signing()).bank('twice.yaml')).toEqual({ exitCode: 2, text: expect.stringMatching(/keys must be unique/) as string }));
