@@ -1,6 +1,5 @@
 import { readdirSync } from 'node:fs';
 import path from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { withDefaults } from '../api/defaults.js';
 import type { Agreement, BisoPolicy, EncCluster, Resource, Workload } from '../api/index.js';
@@ -9,11 +8,13 @@ import { sample } from '../api/testing/samples.js';
 import { signAgreement } from '../chain/client/agreementSignatures.js';
 import { createNodeKey } from '../chain/client/keyFile.js';
 import { podSpecHash } from '../chain/client/podSpecHash.js';
+import { SUPPORTED_PROTOCOL } from '../chain/ledger/protocol/protocol.js';
 import { TestChain } from '../chain/ledger/testing/testChain.js';
-import { keyOf } from '../chain/ledger/testing/testGenesis.js';
+import { keyOf, testGenesis } from '../chain/ledger/testing/testGenesis.js';
 import { stateKeys, type AgreementRecord, type NodeRecord, type SchedulingDecision, type WorkloadRecord } from '../chain/types.js';
 import { startControlPlane, type ControlPlane } from '../e2e/cluster/controlPlane.js';
 import { kubectlFor } from '../e2e/stack/kubectl.js';
+import { checkout } from '../e2e/stack/layout.js';
 import { writeServiceAccountKubeconfig } from '../e2e/stack/serviceAccountKubeconfig.js';
 import { AgentReconciler } from './agent/agentReconciler.js';
 import type { NodePlace } from './agent/config.js';
@@ -32,7 +33,6 @@ import { honestVerdict } from './testing/honestVerdict.js';
 import { MemoryChain } from './testing/memoryChain.js';
 import { silentLogger } from './testing/silentLogger.js';
 
-const checkout = fileURLToPath(new URL('..', import.meta.url));
 const GIB = 2 ** 30;
 
 let plane: ControlPlane;
@@ -41,7 +41,7 @@ let own: KubeApi;
 let operator: Operator;
 let informers: Informers | undefined;
 const logger = silentLogger();
-const ledger = new TestChain();
+const ledger = new TestChain(testGenesis({ protocol: SUPPORTED_PROTOCOL }));
 const client = new MemoryChain(ledger);
 
 const soon = <T>(what: () => Promise<T> | T) => vi.waitFor(what, { timeout: 20_000, interval: 50 });

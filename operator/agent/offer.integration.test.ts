@@ -5,7 +5,9 @@ import { parseAllDocuments } from 'yaml';
 import { PLACE_LABELS } from '../../api/labels.js';
 import { createNodeKey } from '../../chain/client/keyFile.js';
 import { signNodeCommitment } from '../../chain/client/nodeCommitment.js';
+import { SUPPORTED_PROTOCOL } from '../../chain/ledger/protocol/protocol.js';
 import { ReadyChain } from '../../chain/ledger/testing/readyChain.js';
+import { testGenesis } from '../../chain/ledger/testing/testGenesis.js';
 import { stateKeys, type NodeRecord } from '../../chain/types.js';
 import { ensureBinaries } from '../../e2e/cluster/build/ensureBinaries.js';
 import { programEnvironment, providerContext } from '../../e2e/cluster/config.js';
@@ -186,7 +188,7 @@ describe('a node with a TPM', () => {
   const offered = () => holder.get<ConfigMap>(offerPath('node-b'));
 
   it('is attested on the ledger by what its agent offers; what it offered before is no proof any more', async () => {
-    const ledger = new ReadyChain();
+    const ledger = new ReadyChain({}, testGenesis({ protocol: SUPPORTED_PROTOCOL }));
     const client = new MemoryChain(ledger, 'node-operator');
     const chain = new ChainWriter(client, createMetrics());
     const node = await as.get('node-b')!.get<Node>(RESOURCES.Node.path('node-b'));

@@ -6,7 +6,9 @@ import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { EncClusterSpec } from '../../api/index.js';
 import { signNodeCommitment } from '../../chain/client/nodeCommitment.js';
+import { SUPPORTED_PROTOCOL } from '../../chain/ledger/protocol/protocol.js';
 import { ReadyChain } from '../../chain/ledger/testing/readyChain.js';
+import { testGenesis } from '../../chain/ledger/testing/testGenesis.js';
 import { nodeCommit, nodeReport } from '../../chain/ledger/testing/samplePayloads.js';
 import { stateKeys, type NodeCommitment, type NodeRecord } from '../../chain/types.js';
 import { bls } from '../../crypto/bls.js';
@@ -30,11 +32,13 @@ beforeAll(async () => {
 });
 afterAll(() => software?.stop());
 
+const ready = (cluster: Partial<EncClusterSpec> = {}) => new ReadyChain(cluster, testGenesis({ protocol: SUPPORTED_PROTOCOL }));
+
 function commitmentWith(chain: ReadyChain, attestationProof: NodeCommitment['attestationProof']): NodeCommitment {
   const { blsPublicKey: _key, blsProofOfPossession: _proof, commitmentSignature: _signature, ...fields } = nodeCommit(identity.name);
   return signNodeCommitment({ chainId: chain.genesis.chainId, ...fields, attestationProof }, NODE_SECRET);
 }
-const challenge = (chain: ReadyChain) => (chain.run('node-operator', 'node.challenge', { name: identity.name }).details as { blockHash: string }).blockHash;
+const challenge = (chain: ReadyChain, wait = 0) => (chain.run('node-operator', 'node.challenge', { name: identity.name }, chain.nextTime + wait).details as { blockHash: string }).blockHash;
 
 /** A challenge, the real quote over its nonce, and the commitment with what `change` makes of it. */
 async function commit(chain: ReadyChain, change: (quote: NonNullable<NodeCommitment['attestationProof']>) => NodeCommitment['attestationProof'] = (quote) => quote, wait = 0) {
@@ -44,7 +48,7 @@ async function commit(chain: ReadyChain, change: (quote: NonNullable<NodeCommitm
 
 describe('a commitment with a TPM quote', () => {
   it('is taken, and what the TPM attests is on record', async () => {
-    const chain = new ReadyChain();
+    const chain = ready();
     expect(await commit(chain)).toMatchObject({ outcome: 'applied', details: { attested: true } });
     const { attested } = chain.record<NodeRecord>(stateKeys.node(identity.name))!;
     expect(Object.keys(attested!.pcrs)).toEqual(['0', '1', '2', '3', '4', '5', '6', '7']);
@@ -59,24 +63,25 @@ describe('a commitment with a TPM quote', () => {
     ['of another key', (quote) => ({ ...quote, key: flipped(quote.key) }), /signature/],
     ['that no TPM made', (quote) => ({ ...quote, attested: flipped(quote.attested) }), /no quote/],
   ])('is refused %s', async (_name, change, says) => {
-    const result = await commit(new ReadyChain(), change);
+    const result = await commit(ready(), change);
     expect(result).toMatchObject({ outcome: 'refused', code: 'BadAttestation' });
     expect(result.reason).toMatch(says);
   });
 
   it('is refused when it is late, answers an earlier challenge, or none', async () => {
-    const chain = new ReadyChain();
+    const chain = ready();
     expect((await commit(chain, undefined, 61_000)).reason).toMatch(/after its challenge/);
     const old = await tpm.quote(challenge(chain), identity);
-    challenge(chain);
+    // A challenge stands for 30 s.
+    challenge(chain, 30_000);
     expect(chain.run('node-operator', 'node.commit', commitmentWith(chain, old)).reason).toMatch(/nonce/);
-    expect(chain.run('node-operator', 'node.commit', commitmentWith(new ReadyChain(), old))).toMatchObject({ code: 'BadAttestation' });
-    expect(new ReadyChain().run('node-operator', 'node.commit', commitmentWith(chain, old)).reason).toMatch(/answers no challenge/);
+    expect(chain.run('node-operator', 'node.commit', commitmentWith(ready(), old))).toMatchObject({ code: 'BadAttestation' });
+    expect(ready().run('node-operator', 'node.commit', commitmentWith(chain, old)).reason).toMatch(/answers no challenge/);
   });
 });
 
 describe('a class of data that demands attested nodes', () => {
-  const demanding = (attestation: object) => new ReadyChain({ attestation: { classifications: ['Restricted'], pcrs: [], keys: [], maxAgeSeconds: 86_400, ...attestation } } as Partial<EncClusterSpec>);
+  const demanding = (attestation: object) => ready({ attestation: { classifications: ['Restricted'], pcrs: [], keys: [], maxAgeSeconds: 86_400, ...attestation } } as Partial<EncClusterSpec>);
   async function placed(chain: ReadyChain): Promise<{ code: string; reason: string }> {
     await commit(chain);
     chain.run('operator', 'node.report', nodeReport(identity.name));
@@ -101,7 +106,7 @@ describe('a class of data that demands attested nodes', () => {
 
 describe('an agent that holds the node’s key', () => {
   it('quotes when the node is committed, anew before that grows old, and withdraws the quote when it has no TPM any more', async () => {
-    const ledger = new ReadyChain();
+    const ledger = ready();
     const client = new MemoryChain(ledger, 'node-operator');
     const place: NodePlace = { name: identity.name, region: 'EU', zone: '', tpm: software.tcti };
     const commitments = ownCommitments({

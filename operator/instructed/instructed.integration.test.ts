@@ -9,6 +9,7 @@ import { caseOf } from '../../chain/client/disputeObject.js';
 import { signInstruction } from '../../chain/client/instructions.js';
 import { contentOf } from '../../chain/client/proposalObject.js';
 import { BPI, keyOf, testGenesis } from '../../chain/ledger/testing/testGenesis.js';
+import { SUPPORTED_PROTOCOL } from '../../chain/ledger/protocol/protocol.js';
 import { TestChain } from '../../chain/ledger/testing/testChain.js';
 import { startControlPlane, type ControlPlane } from '../../e2e/cluster/controlPlane.js';
 import { kubectlFor } from '../../e2e/stack/kubectl.js';
@@ -27,7 +28,7 @@ import { silentLogger } from '../testing/silentLogger.js';
 const checkout = fileURLToPath(new URL('../..', import.meta.url));
 // The bank pays deposits of proposals and cases.
 const accounts = testGenesis().accounts.map((account) => (account.name === 'bank' ? { ...account, balance: 100 * BPI } : account));
-const ledger = new TestChain(testGenesis({ accounts }));
+const ledger = new TestChain(testGenesis({ accounts, protocol: SUPPORTED_PROTOCOL }));
 const client = new MemoryChain(ledger);
 let plane: ControlPlane;
 let admin: KubeApi;

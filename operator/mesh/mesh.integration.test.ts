@@ -2,7 +2,9 @@
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { ENDPOINTS_ANNOTATION, FIELD_MANAGER, SLICE_LABELS } from '../../api/labels.js';
+import { SUPPORTED_PROTOCOL } from '../../chain/ledger/protocol/protocol.js';
 import { ReadyChain } from '../../chain/ledger/testing/readyChain.js';
+import { testGenesis } from '../../chain/ledger/testing/testGenesis.js';
 import { nodeSecret } from '../../chain/ledger/testing/samplePayloads.js';
 import { startControlPlane, type ControlPlane } from '../../e2e/cluster/controlPlane.js';
 import { kubectlFor, must } from '../../e2e/stack/kubectl.js';
@@ -27,7 +29,7 @@ import type { EndpointSlice } from './endpointSlices.js';
 const NODE = 'eu-1';
 const logger = silentLogger();
 const metrics = createMetrics();
-const ledger = new ReadyChain();
+const ledger = new ReadyChain({}, testGenesis({ protocol: SUPPORTED_PROTOCOL }));
 const client = new MemoryChain(ledger);
 /** Addresses that answer nothing. */
 const silent = new Set<string>();

@@ -4,7 +4,9 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { STARTUP_TAINT } from '../../api/labels.js';
 import { nodeCommit } from '../../chain/ledger/testing/samplePayloads.js';
+import { SUPPORTED_PROTOCOL } from '../../chain/ledger/protocol/protocol.js';
 import { ReadyChain } from '../../chain/ledger/testing/readyChain.js';
+import { testGenesis } from '../../chain/ledger/testing/testGenesis.js';
 import { stateKeys, type NodeRecord } from '../../chain/types.js';
 import { startControlPlane, type ControlPlane } from '../../e2e/cluster/controlPlane.js';
 import { kubectlFor } from '../../e2e/stack/kubectl.js';
@@ -28,7 +30,7 @@ const NODE = RESOURCES.Node.path('eu-1');
 const PODS = '/api/v1/namespaces/payments/pods';
 
 /** eu-1 is committed in the EU there. */
-const ledger = new ReadyChain();
+const ledger = new ReadyChain({}, testGenesis({ protocol: SUPPORTED_PROTOCOL }));
 const client = new MemoryChain(ledger);
 let plane: ControlPlane;
 let admin: KubeApi;
