@@ -14,6 +14,8 @@ it.each<[string, BisoRule['match'], BisoRule['requirement'], string?]>([
   ['never holds', {}, { expression: 'node.region == "EU" && node.region == "US"' }, 'is false for all values of node.region'],
   ['holds for all that is matched', { classifications: ['Public', 'Internal'] }, { expression: 'data.classification != "Restricted" || request.operation != "CONNECT"' }, 'is true for all that the rule matches, where data.classification is Public or Internal'],
   ['does so beside regions', { classifications: ['Public'] }, { regions: ['EU'], expression: 'data.classification == "Public"' }],
+  ['holds in none of its regions', {}, { regions: ['EU', 'US'], expression: 'node.region == "APAC"' }, 'is false in EU and US, which requirement.regions demands: nothing that the rule matches could run anywhere'],
+  ['holds in one of them for some data', {}, { regions: ['EU'], expression: 'node.region == data.sourceRegion' }],
   ['does so but for data of Global', { sourceRegions: ['EU'] }, { expression: 'data.sourceRegion == "EU"' }],
   ['forbids all that is matched', { operationTypes: ['Store'] }, { expression: 'data.operationType != "Store"' }],
   ['fails in one case of many', {}, { expression: '!(data.classification == "Restricted" && data.sourceRegion == "Global" && data.operationType == "Analyze" && request.operation == "FLOW")' }],

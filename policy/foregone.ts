@@ -2,7 +2,7 @@
 import { withDefaults } from '../api/defaults.js';
 import type { FieldError } from '../api/fieldError.js';
 import type { BisoPolicySpec, BisoRule, TrafficRuleSpec } from '../api/index.js';
-import { CLASSIFICATIONS, OPERATION_TYPES, REGIONS } from '../api/labels.js';
+import { CLASSIFICATIONS, OPERATION_TYPES, PLACES, REGIONS } from '../api/labels.js';
 import { covers } from './covers.js';
 import { compileExpression, type CompiledExpression } from './expression.js';
 import { OPERATIONS } from './expressionRules.js';
@@ -25,9 +25,10 @@ const ALL: Values = {
 const MOST_STEPS = 100_000;
 /** To make the facts of one try. */
 const STEPS_A_TRY = 100;
-interface Budget {
+export interface Budget {
   steps: number;
 }
+export const wholeBudget = (): Budget => ({ steps: MOST_STEPS });
 
 function* combinations([member, ...others]: readonly string[], values: Values): Generator<[string, Value][]> {
   if (member === undefined) return yield [];
@@ -68,20 +69,53 @@ function errorsOf(path: string, expression: CompiledExpression | undefined, { id
   return answer === idle && where.length > 0 ? [{ path, value, message: `is ${answer} for all that the rule matches, where ${where.join(' and ')}`, cure: 'change the expression, or let the rule match more' }] : [];
 }
 
+/** It asks for the node's region, and besides only for what has few values. */
+export function askingRegion({ requirement }: BisoRule): CompiledExpression | undefined {
+  const expression = ofFewValues(requirement.expression, 'requirement');
+  return expression?.needsNode === 'region' ? expression : undefined;
+}
+
+type Data = Record<'classification' | 'sourceRegion' | 'operationType', string>;
+
+/** Tells where a rule lets a pod with such data run, by its regions and by an expression that is `askingRegion`. A place that the budget leaves untried counts as left. */
+export function placesLeft(rule: BisoRule, budget: Budget): (data: Data) => readonly string[] {
+  const [expression, listed] = [askingRegion(rule), PLACES.filter((place) => coversRegion(rule.requirement.regions, place))];
+  if (!expression) return () => listed;
+  const read = (['classification', 'sourceRegion', 'operationType'] as const).filter((member) => expression.members().includes(`data.${member}`));
+  const known = new Map<string, string[]>();
+  return (data) => {
+    if (budget.steps < 0) return listed;
+    const key = read.map((member) => data[member]).join();
+    const values = (place: string) => ({ ...ALL, ...Object.fromEntries(read.map((member) => [`data.${member}`, [data[member]]])), 'node.region': [place] });
+    if (!known.has(key)) known.set(key, listed.filter((place) => onlyAnswer(expression, values(place), budget) !== false));
+    return known.get(key)!;
+  };
+}
+
+/** Its expression holds in none of its regions. */
+function againstOwnRegions(path: string, rule: BisoRule, matched: Values, budget: Budget): FieldError[] {
+  const [expression, { regions }] = [askingRegion(rule), rule.requirement];
+  if (!expression || anyRegion(regions) || onlyAnswer(expression, { ...ALL, ...matched, 'node.region': regions! }, budget) !== false) return [];
+  return [{ path, value: expression.text, message: `is false in ${regions!.join(' and ')}, which requirement.regions demands: nothing that the rule matches could run anywhere`, cure: 'let the two agree on a region' }];
+}
+
 /** One that is false for all that its rule matches forbids that. One that is true for all of it is only needless beside other requirements. */
-function ruleErrors(spec: BisoPolicySpec, { match, requirement }: BisoRule, index: number, budget: Budget): FieldError[] {
+function ruleErrors(spec: BisoPolicySpec, rule: BisoRule, index: number, budget: Budget): FieldError[] {
+  const { match, requirement } = rule;
   const matched = {
     'data.classification': CLASSIFICATIONS.filter((one) => covers(spec.classifications, one) && covers(match.classifications, one)),
     'data.sourceRegion': REGIONS.filter((one) => concernsRegion(spec.regions, one) && concernsRegion(match.sourceRegions, one)),
     'data.operationType': OPERATION_TYPES.filter((one) => covers(match.operationTypes, one)),
   };
   const idle = anyRegion(requirement.regions) && !requirement.agreementInForce ? true : undefined;
-  return errorsOf(`spec.rules[${index}].requirement.expression`, ofFewValues(requirement.expression, 'requirement'), { idle, matched, cure: 'to forbid all that the rule matches, write false' }, budget);
+  const path = `spec.rules[${index}].requirement.expression`;
+  const errors = errorsOf(path, ofFewValues(requirement.expression, 'requirement'), { idle, matched, cure: 'to forbid all that the rule matches, write false' }, budget);
+  return errors.length > 0 ? errors : againstOwnRegions(path, rule, matched, budget);
 }
 
 /** Of a spec in which validateBisoPolicy finds nothing. */
 export function foregoneRequirements(given: BisoPolicySpec): FieldError[] {
-  const [spec, budget] = [withDefaults('BisoPolicy', given), { steps: MOST_STEPS }];
+  const [spec, budget] = [withDefaults('BisoPolicy', given), wholeBudget()];
   return spec.rules.flatMap((rule, index) => ruleErrors(spec, rule, index, budget));
 }
 
@@ -100,5 +134,5 @@ export function foregoneCondition(given: TrafficRuleSpec): FieldError[] {
     'flow.encrypted': measured(conditions.encrypted),
     'flow.healthy': measured(conditions.healthy),
   };
-  return errorsOf('spec.conditions.expression', ofFewValues(conditions.expression, 'condition'), { idle: false, matched, cure: 'to match always, leave it out' }, { steps: MOST_STEPS });
+  return errorsOf('spec.conditions.expression', ofFewValues(conditions.expression, 'condition'), { idle: false, matched, cure: 'to match always, leave it out' }, wholeBudget());
 }

@@ -108,6 +108,8 @@ it.each<[Partial<TrafficRuleSpec>, RegExp | undefined]>([
   [{ conditions: { maxBytesPerSecond: 1 } }, /^asks for maxBytesPerSecond, .* opens none of their flows, unless the network enforces rate-limit;/],
   [{ light: 'Red', conditions: { expression: '!flow.healthy' } }, /^asks for flow.healthy, .* closes their flows/],
   [{ light: 'Red', conditions: { healthy: false, expression: 'request.operation == "FLOW"' } }, undefined],
+  [{ conditions: { expression: 'flow\n  .healthy' } }, /^asks for flow.healthy, /],
+  [{ conditions: { expression: 'data.classification != "flow.healthy"' } }, undefined],
   [{ conditions: { encrypted: true } }, undefined],
 ])('tells of what nothing measures of pods: %j', (spec, told) => {
   const under = (protocol: number) => unmeasuredConditions(aPolicySet({ protocol }), aTrafficRule('r', spec));
@@ -141,6 +143,28 @@ describe('contradictingPolicies', () => {
   ])('compares two rules of one policy about %s', (_name, one, other, count) => {
     const both = aPolicy('p', { rules: [aRule({ name: 'a', match: one, requirement: { regions: ['EU'] } }), aRule({ name: 'b', match: other, requirement: { regions: ['US'] } })] });
     expect(contradictingPolicies(aPolicySet({ policies: [both] }), both)).toEqual(Array(count).fill(expect.stringMatching(/^rule a demands EU and BisoPolicy p\/b demands US: /)));
+  });
+  const asking = (name: string, expression: string, more = {}) => aPolicy(name, { rules: [aRule({ match: {}, requirement: { expression, ...more } })] });
+  it('compares an expression with regions, whichever is applied', () => {
+    const notEu = asking('not-eu', 'node.region != "EU"');
+    expect(contradictingPolicies(aPolicySet({ policies: [euOnly] }), notEu)).toEqual([
+      'rule rule demands US, APAC and BisoPolicy geographic-data-sovereignty/eu-data-stays-in-eu demands EU: e.g. Process of Confidential data EU → US is refused',
+    ]);
+    expect(contradictingPolicies(aPolicySet({ policies: [notEu] }), euOnly)).toEqual([expect.stringContaining('demands EU and BisoPolicy not-eu/rule demands US, APAC: ')]);
+  });
+  it.each<[string, string, object, RegExp | undefined]>([
+    ['data.classification != "Restricted" || node.region == "EU"', 'node.region == data.sourceRegion', {}, /demands EU and .* demands US: e\.g\. Process of Restricted data US /],
+    ['node.region != "EU"', 'node.region != "US"', {}, undefined],
+    ['node.region != "EU"', 'node.region != "US"', { regions: ['EU', 'US'] }, /demands US, APAC and .* demands EU: /],
+    ['data.classification != "Restricted" && node.region != "US"', 'node.region == "EU"', {}, undefined],
+    ['node.region == "EU" || pod.priority > 5', 'node.region == "US"', {}, undefined],
+    ['node.region == "EU" || request.operation == "CREATE"', 'node.region == "US"', {}, undefined],
+  ])('compares %s with %s and %j', (mine, theirs, more, told) => {
+    expect(contradictingPolicies(aPolicySet({ policies: [asking('theirs', theirs, more)] }), asking('mine', mine))).toEqual(told ? [expect.stringMatching(told)] : []);
+  });
+  it('still compares regions when expressions have used up the tries', () => {
+    const many = Array.from({ length: 30 }, (_, index) => asking(`p${index}`, 'node.region != "APAC" || data.sourceRegion == data.operationType + data.classification'));
+    expect(contradictingPolicies(aPolicySet({ policies: [...many, euOnly] }), us())).toEqual([expect.stringContaining('geographic-data-sovereignty')]);
   });
   it('says nothing of policies about other pods', () => {
     const mine = us({ podSelector: { matchLabels: { app: 'a' } } });

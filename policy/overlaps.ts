@@ -2,8 +2,10 @@
 import type { BisoPolicySpec, BisoRule, LabelSelector, TrafficRuleSpec } from '../api/index.js';
 import { CLASSIFICATIONS, OPERATION_TYPES, PLACES } from '../api/labels.js';
 import { comparePrecedence } from './compiledPolicySet.js';
-import { disjointSelectors, selectsWithin } from './contradictions.js';
+import { disjoint, disjointRegions, disjointSelectors, selectsWithin } from './contradictions.js';
 import { covers } from './covers.js';
+import { compileExpression } from './expression.js';
+import { askingRegion, placesLeft, wholeBudget, type Budget } from './foregone.js';
 import { selectorText } from './labelSelector.js';
 import { anyRegion, coversRegion } from './regions.js';
 import { MINUTES_PER_DAY, minutesOf } from './trafficLight/flowConditions.js';
@@ -154,11 +156,17 @@ export function invertedLimits({ spec: { light, conditions = {} } }: Named<Traff
   return [`closes the flows that keep to ${limit}, and no others; to close the others, permit these by a Green or Yellow rule, and add a Red one without conditions of lower priority`];
 }
 
+const MEASURES = ['flow.requestsPerSecond', 'flow.bytesPerSecond', 'flow.budget', 'flow.healthy'];
+
+function measureIn(expression: string): string | undefined {
+  const compiled = expression === '' ? undefined : compileExpression(expression, 'condition');
+  return compiled?.ok ? compiled.expression.members().find((member) => MEASURES.includes(member)) : undefined;
+}
+
 /** Of what pods send nothing is measured; an expression that speaks of FLOW knows that. */
 export function unmeasuredConditions(set: PolicySet, { spec: { light, conditions = {} } }: Named<TrafficRuleSpec>): string[] {
   const { expression = '' } = conditions;
-  const asked = (['maxRequestsPerSecond', 'maxBytesPerSecond', 'minimumBudget', 'healthy'] as const).find((name) => conditions[name] !== undefined)
-    ?? /\bflow\.(?:requestsPerSecond|bytesPerSecond|budget|healthy)\b/.exec(expression)?.[0];
+  const asked = (['maxRequestsPerSecond', 'maxBytesPerSecond', 'minimumBudget', 'healthy'] as const).find((name) => conditions[name] !== undefined) ?? measureIn(expression);
   if (asked === undefined || expression.includes('FLOW') || protocolOf(set) < 2) return [];
   const effect = light === 'Red' ? 'closes their flows whatever that is' : 'opens none of their flows';
   const unless = asked.endsWith('PerSecond') ? ', unless the network enforces rate-limit' : '';
@@ -186,28 +194,43 @@ const matchesWithin = ({ match: narrow = {} }: BisoRule, { match: wide = {} }: B
   (['podSelector', 'namespaceSelector', 'nodeSelector'] as const).every((kind) => selectsWithin(narrow[kind], wide[kind])) &&
   (['regulations', 'agreements'] as const).every((kind) => !wide[kind]?.length || narrow[kind]?.every((one) => covers(wide[kind], one)));
 
-/** Rules whose required regions have none in common with this policy's for a common request: it would have no place to run. Of its own rules, those of which one lies within the other. */
+interface Placing {
+  rule: BisoRule;
+  asksRegion: boolean;
+  /** For each of REQUESTS, where it may run; undefined where the rule does not speak of it. */
+  places(): (readonly string[] | undefined)[];
+}
+
+/** Rules that say where pods may run, by regions or by an expression, and refuse what is elsewhere. */
+function placing(policy: Named<BisoPolicySpec>, budget: Budget): Placing[] {
+  return (policy.spec.violationAction === 'audit' ? [] : policy.spec.rules).flatMap((rule) => {
+    const asksRegion = askingRegion(rule) !== undefined;
+    let places: ReturnType<Placing['places']> | undefined;
+    const find = (left = placesLeft(rule, budget)) =>
+      REQUESTS.map((request) => (policySpeaksOf(policy, rule, request) ? left({ classification: request.classification, sourceRegion: request.source, operationType: request.operation }) : undefined));
+    return asksRegion || !anyRegion(rule.requirement.regions) ? [{ rule, asksRegion, places: () => (places ??= find()) }] : [];
+  });
+}
+
+/** A rule that leaves no place forbids such data whatever the other says: that is no contradiction. */
+function contradiction(mine: Placing, theirs: Placing, policy: string): string[] {
+  if ((!mine.asksRegion && !theirs.asksRegion && !disjointRegions(mine.rule.requirement.regions, theirs.rule.requirement.regions)) || apart(mine.rule, theirs.rule)) return [];
+  const [here, there] = [mine.places(), theirs.places()];
+  const at = here.findIndex((places, index) => disjoint(places, there[index]));
+  if (at < 0) return [];
+  return [`rule ${mine.rule.name} demands ${here[at]!.join(', ')} and BisoPolicy ${policy}/${theirs.rule.name} demands ${there[at]!.join(', ')}: e.g. ${shown(REQUESTS[at]!)}${within(mine.rule.match, theirs.rule.match)} is refused`];
+}
+
+/** Rules that leave a common request none of the places that this policy's leave it: it could run nowhere. Of its own rules, those of which one lies within the other. */
 export function contradictingPolicies({ policies }: PolicySet, applied: Named<BisoPolicySpec>): string[] {
-  const own = demanding(applied);
-  const rivals = (other: Named<BisoPolicySpec>, mine: BisoRule) => (other === applied ? own.slice(own.indexOf(mine) + 1) : demanding(other));
-  return limited(
-    [applied, ...policies.filter(({ name }) => name !== applied.name)]
-      .flatMap((other) =>
-        own.flatMap((mine) =>
-          rivals(other, mine).flatMap((theirs) => {
-            const [here, there] = [mine.requirement.regions!, theirs.requirement.regions!];
-            if (PLACES.some((region) => coversRegion(here, region) && coversRegion(there, region)) || apart(mine, theirs)) return [];
-            if (other === applied && !matchesWithin(mine, theirs) && !matchesWithin(theirs, mine)) return [];
-            const common = REQUESTS.find((request) => policySpeaksOf(applied, mine, request) && policySpeaksOf(other, theirs, request));
-            return common
-              ? [
-                  `rule ${mine.name} demands ${here.join(', ')} and BisoPolicy ${other.name}/${theirs.name} demands ${there.join(', ')}: e.g. ${shown(common)}${within(mine.match, theirs.match)} is refused`,
-                ]
-              : [];
-          }),
-        ),
-      ),
-  );
+  const budget = wholeBudget();
+  const own = placing(applied, budget);
+  if (own.length === 0) return [];
+  const nested = (a: Placing, b: Placing) => matchesWithin(a.rule, b.rule) || matchesWithin(b.rule, a.rule);
+  return limited([
+    ...own.flatMap((mine, index) => own.slice(index + 1).flatMap((theirs) => (nested(mine, theirs) ? contradiction(mine, theirs, applied.name) : []))),
+    ...policies.filter(({ name }) => name !== applied.name).flatMap((other) => placing(other, budget).flatMap((theirs) => own.flatMap((mine) => contradiction(mine, theirs, other.name)))),
+  ]);
 }
 
 /** Flows that the TrafficRule permits and the policy refuses for where they go: the first of each of its rules, which is named. */
