@@ -1,4 +1,4 @@
-// What faults are put into: a control plane, four validators on hosts of their own, two relays, two operators, two webhook replicas behind one address, an agent and a traffic light; later a resolver and the court.
+// What faults are put into: a control plane, four validators on hosts of their own, two relays, two operators, two webhook replicas behind one address, an agent and a traffic light; later a resolver, the court and each node's own agent.
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -11,7 +11,6 @@ import { kubeApiFromFile } from '../../kube/kubeApiFromFile.js';
 import { endOfPem } from '../../webhooks/tls/pem.js';
 import { makeAuthority, makeServing, SERVING_DAYS, type PemPair } from '../../webhooks/tls/selfMade.js';
 import { providerContext } from '../cluster/config.js';
-import { defaultNodes } from '../cluster/defaultNodes.js';
 import { localLayout } from '../cluster/local/layout.js';
 import { writeBundledPrograms } from '../cluster/images/bundle.js';
 import { LocalProvider } from '../cluster/local/localProvider.js';
@@ -26,6 +25,7 @@ import { applyResources, writeKubeconfigs } from '../stack/stack.js';
 import { waitFor } from '../stack/waitFor.js';
 import { Balancer } from './balancer.js';
 import type { Network } from './network.js';
+import { makeRoomForOffers, OFFERS, ownAgents, simulatedNodes } from './nodesOwnAgents.js';
 import { SmallDisk } from './smallDisk.js';
 
 export const VALIDATORS = 4;
@@ -136,10 +136,18 @@ export class Bed {
     await this.ready();
   }
 
+  /** From here on nodes are committed as under the chart, with the keys that they have. */
+  async startOwnAgents(): Promise<void> {
+    await makeRoomForOffers(this.kubectl);
+    for (const program of ownAgents(this.layout, { kubeconfig: this.cluster.kubeconfig, chainId: CHAIN_ID, nodesFile: this.#nodesFile })) this.keeper.start({ ...program, environment: chartEnvironment() });
+    const agent = this.#programs().find(({ name }) => name === 'node-agent')!;
+    await this.keeper.hold(agent.name);
+    this.keeper.start({ ...agent, arguments: agent.arguments.toSpliced(agent.arguments.indexOf('--node-keys'), 2, '--offers', OFFERS) });
+  }
+
   /** Starts again what of the control plane is down; leaves alone what runs. */
   restoreCluster(): Promise<Cluster> {
-    const nodes = defaultNodes().filter(({ kind }) => kind === 'kwok');
-    return this.#provider.up({ nodes, realNode: false });
+    return this.#provider.up({ nodes: simulatedNodes(), realNode: false });
   }
   controlPlanePid(program: 'etcd' | 'kube-apiserver'): number {
     const { pids, logs } = localLayout(this.layout.clusterDir);
@@ -225,6 +233,10 @@ export class Bed {
     rmSync(this.stateDir, { recursive: true, force: true });
   }
 
+  get #nodesFile(): string {
+    return path.join(this.stateDir, 'nodes.json');
+  }
+
   #hostOf(validator: number): string {
     return this.network?.address(validator) ?? '127.0.0.1';
   }
@@ -249,9 +261,8 @@ export class Bed {
   }
 
   #programs(): Program[] {
-    const nodesFile = path.join(this.stateDir, 'nodes.json');
-    writeFileSync(nodesFile, JSON.stringify(defaultNodes().filter(({ kind }) => kind === 'kwok').map(({ name, region, zone }) => ({ name, region, zone }))));
-    const programs = clusterPrograms(this.layout, this.cluster, nodesFile);
+    writeFileSync(this.#nodesFile, JSON.stringify(simulatedNodes().map(({ name, region, zone }) => ({ name, region, zone }))));
+    const programs = clusterPrograms(this.layout, this.cluster, this.#nodesFile);
     const named = (name: string) => programs.find((program) => program.name === name)!;
     const replica = (of: string, name: string, flags: Record<string, string>): Program => {
       const { arguments: arguments_ } = named(of);

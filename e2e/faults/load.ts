@@ -5,6 +5,7 @@ import { Gate } from '../../api/gate.js';
 import { createChainClient } from '../../chain/client/chainClient.js';
 import { loadKeyFile } from '../../chain/client/keyFile.js';
 import type { ChainClient } from '../../chain/client/types.js';
+import { stateKeys, type NodeRecord } from '../../chain/types.js';
 import { KubeError } from '../../kube/kubeError.js';
 import { namespaceScope } from '../../receipts/history.js';
 import type { ReceiptPredicate } from '../../receipts/types.js';
@@ -92,6 +93,11 @@ export class Load {
   /** How many of those run, and have what these selectors ask. */
   async staying(...selectors: string[]): Promise<number> {
     return (await this.bed.api.get<{ items: PodObject[] }>(PODS, { labelSelector: ['faults=staying', ...selectors].join(), fieldSelector: 'status.phase=Running' })).items.length;
+  }
+
+  /** The BLS public key that the ledger has of a node. */
+  async keyOfNode(name: string): Promise<string | undefined> {
+    return (await this.#client.getState<NodeRecord>(stateKeys.node(name))).value?.commitment.blsPublicKey;
   }
 
   /** All of its namespace, proved to be all. */

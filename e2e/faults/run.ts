@@ -112,6 +112,7 @@ export async function run(bed: Bed, options: RunOptions): Promise<Run> {
   log(`everything is ready after ${(readyMs / 1_000).toFixed(1)} s`);
   await layFoundations(bed);
   const idle = await measureIdle(bed, began + readyMs, options);
+  await bed.startOwnAgents();
   await bed.startServices();
 
   const watch = new BlockWatch(bed.layout.endpoints);
