@@ -20,6 +20,8 @@ const ALL: Values = {
   'data.classification': CLASSIFICATIONS, 'data.sourceRegion': REGIONS, 'data.operationType': OPERATION_TYPES, 'request.operation': OPERATIONS, 'node.region': [...REGIONS, ''],
   'flow.sourceRegion': REGIONS, 'flow.destinationRegion': REGIONS, 'flow.destinationClassification': CLASSIFICATIONS, 'flow.encrypted': BOTH, 'flow.healthy': BOTH,
 };
+/** A node is chosen for the request that created the pod. */
+const AT_PLACEMENT: Values = { ...ALL, 'request.operation': ['CREATE'] };
 
 /** For one policy or rule. What is not found within so many steps passes. */
 const MOST_STEPS = 100_000;
@@ -86,7 +88,7 @@ export function placesLeft(rule: BisoRule, budget: Budget): (data: Data) => read
   return (data) => {
     if (budget.steps < 0) return listed;
     const key = read.map((member) => data[member]).join();
-    const values = (place: string) => ({ ...ALL, ...Object.fromEntries(read.map((member) => [`data.${member}`, [data[member]]])), 'node.region': [place] });
+    const values = (place: string) => ({ ...AT_PLACEMENT, ...Object.fromEntries(read.map((member) => [`data.${member}`, [data[member]]])), 'node.region': [place] });
     if (!known.has(key)) known.set(key, listed.filter((place) => onlyAnswer(expression, values(place), budget) !== false));
     return known.get(key)!;
   };
@@ -95,8 +97,8 @@ export function placesLeft(rule: BisoRule, budget: Budget): (data: Data) => read
 /** Its expression holds in none of its regions. */
 function againstOwnRegions(path: string, rule: BisoRule, matched: Values, budget: Budget): FieldError[] {
   const [expression, { regions }] = [askingRegion(rule), rule.requirement];
-  if (!expression || anyRegion(regions) || onlyAnswer(expression, { ...ALL, ...matched, 'node.region': regions! }, budget) !== false) return [];
-  return [{ path, value: expression.text, message: `is false in ${regions!.join(' and ')}, which requirement.regions demands: nothing that the rule matches could run anywhere`, cure: 'let the two agree on a region' }];
+  if (!expression || anyRegion(regions) || onlyAnswer(expression, { ...AT_PLACEMENT, ...matched, 'node.region': regions! }, budget) !== false) return [];
+  return [{ path, value: expression.text, message: `is false in ${regions!.join(' and ')}, which requirement.regions demands: no pod that the rule matches could meet both`, cure: 'let the two agree on a region' }];
 }
 
 /** One that is false for all that its rule matches forbids that. One that is true for all of it is only needless beside other requirements. */

@@ -148,16 +148,17 @@ describe('contradictingPolicies', () => {
   it('compares an expression with regions, whichever is applied', () => {
     const notEu = asking('not-eu', 'node.region != "EU"');
     expect(contradictingPolicies(aPolicySet({ policies: [euOnly] }), notEu)).toEqual([
-      'rule rule demands US, APAC and BisoPolicy geographic-data-sovereignty/eu-data-stays-in-eu demands EU: e.g. Process of Confidential data EU → US is refused',
+      'rule rule demands US, APAC and BisoPolicy geographic-data-sovereignty/eu-data-stays-in-eu demands EU: e.g. Process of Confidential data from EU can run nowhere',
     ]);
     expect(contradictingPolicies(aPolicySet({ policies: [notEu] }), euOnly)).toEqual([expect.stringContaining('demands EU and BisoPolicy not-eu/rule demands US, APAC: ')]);
   });
   it.each<[string, string, object, RegExp | undefined]>([
-    ['data.classification != "Restricted" || node.region == "EU"', 'node.region == data.sourceRegion', {}, /demands EU and .* demands US: e\.g\. Process of Restricted data US /],
+    ['data.classification != "Restricted" || node.region == "EU"', 'node.region == data.sourceRegion', {}, /demands EU and .* demands US: e\.g\. Process of Restricted data from US /],
     ['node.region != "EU"', 'node.region != "US"', {}, undefined],
     ['node.region != "EU"', 'node.region != "US"', { regions: ['EU', 'US'] }, /demands US, APAC and .* demands EU: /],
     ['data.classification != "Restricted" && node.region != "US"', 'node.region == "EU"', {}, undefined],
     ['node.region == "EU" || pod.priority > 5', 'node.region == "US"', {}, undefined],
+    ['node.region == "EU" || request.operation == "CONNECT"', 'node.region == "US"', {}, /demands EU and .* demands US: /],
     ['node.region == "EU" || request.operation == "CREATE"', 'node.region == "US"', {}, undefined],
   ])('compares %s with %s and %j', (mine, theirs, more, told) => {
     expect(contradictingPolicies(aPolicySet({ policies: [asking('theirs', theirs, more)] }), asking('mine', mine))).toEqual(told ? [expect.stringMatching(told)] : []);

@@ -218,7 +218,10 @@ function contradiction(mine: Placing, theirs: Placing, policy: string): string[]
   const [here, there] = [mine.places(), theirs.places()];
   const at = here.findIndex((places, index) => disjoint(places, there[index]));
   if (at < 0) return [];
-  return [`rule ${mine.rule.name} demands ${here[at]!.join(', ')} and BisoPolicy ${policy}/${theirs.rule.name} demands ${there[at]!.join(', ')}: e.g. ${shown(REQUESTS[at]!)}${within(mine.rule.match, theirs.rule.match)} is refused`];
+  const [request, scope] = [REQUESTS[at]!, within(mine.rule.match, theirs.rule.match)];
+  // An expression is asked for each node: a pod that is not pinned to a region is admitted, and waits.
+  const example = mine.asksRegion || theirs.asksRegion ? `${request.operation} of ${request.classification} data from ${request.source}${scope} can run nowhere` : `${shown(request)}${scope} is refused`;
+  return [`rule ${mine.rule.name} demands ${here[at]!.join(', ')} and BisoPolicy ${policy}/${theirs.rule.name} demands ${there[at]!.join(', ')}: e.g. ${example}`];
 }
 
 /** Rules that leave a common request none of the places that this policy's leave it: it could run nowhere. Of its own rules, those of which one lies within the other. */
