@@ -95,6 +95,12 @@ export class Load {
     return (await this.bed.api.get<{ items: PodObject[] }>(PODS, { labelSelector: ['faults=staying', ...selectors].join(), fieldSelector: 'status.phase=Running' })).items.length;
   }
 
+  /** By name. */
+  async nodesOfStaying(): Promise<string[]> {
+    const { items } = await this.bed.api.get<{ items: PodObject[] }>(PODS, { labelSelector: 'faults=staying' });
+    return [...new Set(items.flatMap(({ spec }) => spec.nodeName ?? []))].toSorted();
+  }
+
   /** The BLS public key that the ledger has of a node. */
   async keyOfNode(name: string): Promise<string | undefined> {
     return (await this.#client.getState<NodeRecord>(stateKeys.node(name))).value?.commitment.blsPublicKey;

@@ -1,11 +1,13 @@
 // kill -9 of every program in turn; a kubelet (here the keeper, or the cluster's provider) starts it again.
 import { rmSync } from 'node:fs';
 import path from 'node:path';
+import { ifThere } from '../../../kube/kubeError.js';
+import { RESOURCES } from '../../../kube/kubeObject.js';
 import { waitFor } from '../../stack/waitFor.js';
 import { RELAYS, VALIDATORS, WEBHOOKS, validatorName } from '../bed.js';
 import type { Fault, FaultContext } from '../fault.js';
 import { leadingOperator } from '../leadingOperator.js';
-import { agentOf, keyFolder, simulatedNodes } from '../nodesOwnAgents.js';
+import { agentOf, keyFolder, OFFERS } from '../nodesOwnAgents.js';
 
 const kept = (kind: string, name: (context: FaultContext) => string | Promise<string>): Fault => ({
   kind,
@@ -26,20 +28,40 @@ const controlPlane = (program: 'etcd' | 'kube-apiserver'): Fault => ({
   },
 });
 
-const someNode = ({ random }: FaultContext): string => simulatedNodes()[random(simulatedNodes().length)]!.name;
+const WITHIN = { timeoutMs: 90_000, everyMs: 200 };
+
+async function nodeWithPods({ load, random }: FaultContext): Promise<string> {
+  const nodes = await load.nodesOfStaying();
+  return nodes[random(nodes.length)]!;
+}
+
+/** It has no port that says that it is back; that it makes its offer anew does. */
+const ownAgentKilled: Fault = {
+  kind: "node's own agent killed",
+  async inject(context) {
+    const { api, keeper } = context.bed;
+    const node = await nodeWithPods(context);
+    const offer = RESOURCES.ConfigMap.path(node, OFFERS);
+    await keeper.hold(agentOf(node));
+    await api.delete(offer);
+    keeper.release(agentOf(node));
+    await waitFor(`${node} to be offered again`, async () => (await ifThere(api.get(offer))) !== undefined, WITHIN);
+    return agentOf(node);
+  },
+};
 
 /** Its key lives as long as its pod (ADR 18). What runs on the node has to stay. */
 const ownAgentReplaced: Fault = {
   kind: "node's own agent replaced",
   async inject(context) {
     const { bed, load } = context;
-    const node = someNode(context);
+    const node = await nodeWithPods(context);
     const before = await load.keyOfNode(node);
     await bed.keeper.hold(agentOf(node));
     rmSync(path.join(keyFolder(bed.layout), `${node}.key`));
     const began = performance.now();
     bed.keeper.release(agentOf(node));
-    await waitFor(`${node} to be committed with a new key`, async () => ![before, undefined].includes(await load.keyOfNode(node)), { timeoutMs: 90_000, everyMs: 200 });
+    await waitFor(`${node} to be committed with a new key`, async () => ![before, undefined].includes(await load.keyOfNode(node)), WITHIN);
     return `${node} has a new key on the ledger after ${Math.round(performance.now() - began)} ms`;
   },
 };
@@ -50,7 +72,7 @@ export const killed: Fault[] = [
   kept('operator leader killed', ({ bed }) => leadingOperator(bed)),
   kept('webhook replica killed', ({ random }) => WEBHOOKS[random(WEBHOOKS.length)]!),
   kept('node agent killed', () => 'node-agent'),
-  kept("node's own agent killed", (context) => agentOf(someNode(context))),
+  ownAgentKilled,
   ownAgentReplaced,
   kept('traffic light killed', () => 'traffic-light'),
   kept('resolver killed', () => 'resolver'),
