@@ -54,7 +54,7 @@ image: build ## make the image of the mainnet programs as an archive: make image
 test-image: build ## build the image twice, by the Dockerfile and by make image, and run a validator in it; as root (BASE=docker.io/library/node:24-bookworm-slim where a registry is reachable)
 	npx vitest run --project image
 
-e2e: build ## the mainnet on real nodes: kind, the chart, and its cases (CLUSTER=local: on this machine without kind; existing: in your cluster; IP_FAMILY=ipv6)
+e2e: build ## the mainnet on real nodes: kind, the chart, and its cases (CLUSTER=local: on this machine without kind; existing: in your cluster; IP_FAMILY=ipv6 or dual)
 	CLUSTER=$${CLUSTER:-kind} npx vitest run --project mainnet
 
 lint-chart: build ## helm lint, the rendered chart against three Kubernetes versions, checkov, tests of the alerts

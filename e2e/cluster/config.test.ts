@@ -30,9 +30,9 @@ describe('readClusterConfig', () => {
     expect(readClusterConfig({ ENC_HELM: '4' }).helm).toBe('4');
     expect(() => readClusterConfig({ ENC_HELM: '4.3' })).toThrow('ENC_HELM=4.3: must be 3 or 4');
   });
-  it('has IPv6 only where a provider can', () => {
-    expect(readClusterConfig({ CLUSTER: 'kind', IP_FAMILY: 'ipv6' }).ipFamily).toBe('ipv6');
-    for (const CLUSTER of ['local', '']) expect(() => readClusterConfig({ CLUSTER, IP_FAMILY: 'ipv6' })).toThrow('IP_FAMILY=ipv6: must be ipv4, or ipv6 with CLUSTER=kind');
+  it.each(['ipv6', 'dual'])('has %s only where a provider can', (IP_FAMILY) => {
+    expect(readClusterConfig({ CLUSTER: 'kind', IP_FAMILY }).ipFamily).toBe(IP_FAMILY);
+    for (const CLUSTER of ['local', '']) expect(() => readClusterConfig({ CLUSTER, IP_FAMILY })).toThrow(`IP_FAMILY=${IP_FAMILY}: must be ipv4, or ipv6 or dual with CLUSTER=kind`);
   });
 });
 

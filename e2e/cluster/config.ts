@@ -51,8 +51,8 @@ export function readClusterConfig(environment: NodeJS.ProcessEnv = process.env):
 }
 
 function familyOf(said: string, provider: string | undefined): IpFamily {
-  if (said === 'ipv4' || (said === 'ipv6' && provider !== undefined && provider !== 'local')) return said;
-  throw new ClusterError('bad-options', `IP_FAMILY=${said}: must be ipv4, or ipv6 with CLUSTER=kind or CLUSTER=existing`);
+  if (said === 'ipv4' || ((said === 'ipv6' || said === 'dual') && provider !== undefined && provider !== 'local')) return said;
+  throw new ClusterError('bad-options', `IP_FAMILY=${said}: must be ipv4, or ipv6 or dual with CLUSTER=kind or CLUSTER=existing`);
 }
 
 function helmOf(said: string): HelmVersion {

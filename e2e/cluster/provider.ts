@@ -2,7 +2,7 @@
 
 export type ProviderName = 'local' | 'kind' | 'existing';
 
-export type IpFamily = 'ipv4' | 'ipv6';
+export type IpFamily = 'ipv4' | 'ipv6' | 'dual';
 
 export interface NodeSpec {
   name: string;

@@ -1,4 +1,5 @@
 // What a pod that does not belong to the mainnet can reach of it; and one port that nothing protects, to know that the probe itself works.
+import { readClusterConfig } from '../cluster/config.js';
 import { getJson, must } from '../stack/kubectl.js';
 import { waitFor } from '../stack/waitFor.js';
 import { NAMESPACE, RELEASE } from './chart.js';
@@ -9,17 +10,20 @@ const STRANGERS = 'strangers';
 
 interface Pod {
   spec: { containers: { ports?: { name: string; containerPort: number }[] }[] };
-  status: { podIP?: string; phase?: string };
+  status: { podIPs?: { ip: string }[]; phase?: string };
 }
 
-/** Tries each target, which all listen, from one pod; prints a line of JSON. A firewall may drop the packets or refuse in the target's name. */
-const PROBE = `const net=require('net');const t=JSON.parse(process.argv[1]);Promise.all(Object.entries(t).map(([n,[h,p]])=>new Promise(r=>{const s=net.connect({host:h,port:p,timeout:4000});s.on('connect',()=>{s.destroy();r([n,true])});s.on('error',()=>r([n,false]));s.on('timeout',()=>{s.destroy();r([n,false])})}))).then(a=>console.log(JSON.stringify(Object.fromEntries(a))))`;
+/** Tries each address of each target, which all listen, from one pod; prints a line of JSON. A firewall may drop the packets or refuse in the target's name. */
+const PROBE = `const net=require('net');const knock=(host,port)=>new Promise(r=>{const s=net.connect({host,port,timeout:4000});const end=v=>()=>{s.destroy();r(v)};s.on('connect',end(true)).on('error',end(false)).on('timeout',end(false))});Promise.all(Object.entries(JSON.parse(process.argv[1])).map(async([n,[hs,p]])=>[n,await Promise.all(hs.map(h=>knock(h,p)))])).then(a=>console.log(JSON.stringify(Object.fromEntries(a))))`;
+
+const addressesOf = ({ status }: Pod): string[] => status.podIPs!.map(({ ip }) => ip);
 
 /** As the pod names it: a port at which nothing listens would seem protected. */
-function portOf({ spec, status }: Pod, name: string): [host: string, port: number] {
-  return [status.podIP!, spec.containers.flatMap(({ ports = [] }) => ports).find((port) => port.name === name)!.containerPort];
+function portOf(pod: Pod, name: string): [hosts: string[], port: number] {
+  return [addressesOf(pod), pod.spec.containers.flatMap(({ ports = [] }) => ports).find((port) => port.name === name)!.containerPort];
 }
 
+/** `open`: at all of its addresses; the others: at any. */
 export async function probePods({ kubectl }: RunningMainnet): Promise<Record<'open' | 'api' | 'peer' | 'admission', boolean>> {
   await must(kubectl, ['create', 'namespace', STRANGERS]);
   try {
@@ -27,18 +31,20 @@ export async function probePods({ kubectl }: RunningMainnet): Promise<Record<'op
     const running = async (name: string, namespace: string) =>
       waitFor(`the address of ${name}`, async () => {
         const pod = await getJson<Pod>(kubectl, ['pod', name, '-n', namespace]);
-        return pod?.status.phase === 'Running' && pod.status.podIP !== undefined && pod;
+        return pod?.status.phase === 'Running' && pod.status.podIPs !== undefined && pod;
       });
     const validator = await running(`${RELEASE}-validator-0`, NAMESPACE);
+    if (readClusterConfig().ipFamily === 'dual' && addressesOf(validator).length < 2) throw new Error(`IP_FAMILY=dual, but a pod of this cluster has only ${addressesOf(validator).join()}`);
     const targets = {
-      open: [(await running('open', STRANGERS)).status.podIP, 9_000],
+      open: [addressesOf(await running('open', STRANGERS)), 9_000],
       api: portOf(validator, 'api'),
       peer: portOf(validator, 'peer'),
       admission: portOf(await running(`${RELEASE}-webhooks-0`, NAMESPACE), 'webhooks'),
     };
     await must(kubectl, ['create', '-f', '-'], strangerPod(STRANGERS, 'stranger', ['-e', PROBE, JSON.stringify(targets)]));
     await waitFor('the probe to end', async () => (await getJson<Pod>(kubectl, ['pod', 'stranger', '-n', STRANGERS]))?.status.phase === 'Succeeded');
-    return JSON.parse(await must(kubectl, ['logs', 'stranger', '-n', STRANGERS])) as Record<'open' | 'api' | 'peer' | 'admission', boolean>;
+    const { open, api, peer, admission } = JSON.parse(await must(kubectl, ['logs', 'stranger', '-n', STRANGERS])) as Record<keyof typeof targets, boolean[]>;
+    return { open: !open.includes(false), api: api.includes(true), peer: peer.includes(true), admission: admission.includes(true) };
   } finally {
     await kubectl(['delete', 'namespace', STRANGERS, '--wait=false']);
   }

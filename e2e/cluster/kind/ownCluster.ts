@@ -1,17 +1,15 @@
 // What a kind cluster of an own node image needs besides kind: its configuration, routes between the nodes' pods, volumes, and a DNS that answers.
-import path from 'node:path';
+import { isIP } from 'node:net';
 import type { AdminKubectl } from '../adminKubectl.js';
-import { clusterSources } from '../clusterSources.js';
 import type { IpFamily } from '../provider.js';
 import { applyVolumes, volumeFolders } from '../services/volumes.js';
 import { eventually } from '../shell/eventually.js';
 import { runCommand } from '../shell/runCommand.js';
 
-/** Apart from the local provider's, for both may be up on one machine; networkPolicies.yaml and ipv6Firewall.yaml name the services' again. */
-const SUBNETS = {
-  ipv4: { pods: '10.245.0.0/16', services: '10.97.0.0/16' },
-  ipv6: { pods: 'fd00:10:245::/56', services: 'fd00:10:97::/112' },
-};
+/** Apart from the local provider's, for both may be up on one machine; networkPolicies.yaml names the services' of IPv4 again. */
+const IPV4 = { pods: '10.245.0.0/16', services: '10.97.0.0/16' };
+const IPV6 = { pods: 'fd00:10:245::/56', services: 'fd00:10:97::/112' };
+const SUBNETS = { ipv4: IPV4, ipv6: IPV6, dual: { pods: `${IPV4.pods},${IPV6.pods}`, services: `${IPV4.services},${IPV6.services}` } };
 const DNS_WITHIN_MS = 180_000;
 const VOLUMES = '/var/enc-volumes';
 
@@ -29,36 +27,37 @@ ${'  - role: worker\n'.repeat(workers)}`;
 
 interface NodeAddress {
   metadata: { name: string };
-  spec: { podCIDR?: string };
+  spec: { podCIDRs?: string[] };
   status: { addresses: { type: string; address: string }[] };
 }
 
-async function firewallForIpv6(kubectl: AdminKubectl): Promise<void> {
-  const file = (name: string) => path.join(clusterSources, 'kind', name);
-  const script = await kubectl(['create', 'configmap', 'kube-router', `--from-file=ip6tables-restore=${file('ip6tables-restore.sh')}`, '--dry-run=client', '-o', 'json']);
-  await kubectl(['-n', 'kube-system', 'apply', '-f', '-'], { input: script });
-  await kubectl(['-n', 'kube-system', 'patch', 'daemonset/kube-router', '--patch-file', file('ipv6Firewall.yaml')]);
+async function firewallForIpv6(kubectl: AdminKubectl, family: IpFamily): Promise<void> {
+  const given = JSON.parse(await kubectl(['-n', 'kube-system', 'get', 'daemonset/kube-router', '-o', 'jsonpath={.spec.template.spec.containers[0].args}'])) as string[];
+  const args = [...given.filter((one) => !/^--(service-cluster-ip-range|enable-ipv[46])=/.test(one)), `--service-cluster-ip-range=${SUBNETS[family].services}`, `--enable-ipv4=${family === 'dual'}`, '--enable-ipv6=true'];
+  await kubectl(['-n', 'kube-system', 'patch', 'daemonset/kube-router', '-p', JSON.stringify({ spec: { template: { spec: { containers: [{ name: 'kube-router', args }] } } } })]);
 }
 
-function routeTo({ metadata, spec, status }: NodeAddress): string {
-  const address = status.addresses.find(({ type }) => type === 'InternalIP')?.address;
-  if (!address) throw new Error(`${metadata.name} has no InternalIP`);
-  return `ip route replace ${spec.podCIDR!} via ${address}`;
+function routesTo({ metadata, spec, status }: NodeAddress): string[] {
+  return spec.podCIDRs!.map((cidr) => {
+    const via = status.addresses.find(({ type, address }) => type === 'InternalIP' && isIP(address) === isIP(cidr.split('/')[0]!))?.address;
+    if (!via) throw new Error(`${metadata.name} has no InternalIP that leads to ${cidr}`);
+    return `ip route replace ${cidr} via ${via}`;
+  });
 }
 
 /** By a unit of the node, for a node that starts again has lost them. */
 async function keepRoutes(on: string, others: readonly NodeAddress[], environment: NodeJS.ProcessEnv): Promise<void> {
-  const unit = ['[Service]', 'Type=oneshot', ...others.map((node) => `ExecStart=${routeTo(node)}`), '[Install]', 'WantedBy=multi-user.target'].join('\n');
+  const unit = ['[Service]', 'Type=oneshot', ...others.flatMap(routesTo).map((route) => `ExecStart=${route}`), '[Install]', 'WantedBy=multi-user.target'].join('\n');
   await runCommand('docker', ['exec', on, 'sh', '-c', 'echo "$1" > /etc/systemd/system/pod-routes.service && systemctl enable --now pod-routes', 'sh', unit], { environment });
 }
 
 export async function completeCluster(kubectl: AdminKubectl, environment: NodeJS.ProcessEnv, family: IpFamily): Promise<string[]> {
-  if (family === 'ipv6') await firewallForIpv6(kubectl);
+  if (family !== 'ipv4') await firewallForIpv6(kubectl, family);
   const nodes = await eventually(
     'every node to have a podCIDR',
     async () => {
       const { items } = JSON.parse(await kubectl(['get', 'nodes', '-o', 'json'])) as { items: NodeAddress[] };
-      if (items.some(({ spec }) => !spec.podCIDR)) throw new Error('a node has none yet');
+      if (items.some(({ spec }) => !spec.podCIDRs)) throw new Error('a node has none yet');
       return items;
     },
     { timeoutMs: 60_000 },
