@@ -119,6 +119,7 @@ export class Bed {
     await writeKubeconfigs(this.layout, kubeconfig, this.kubectl);
     await this.certify(new Date());
     this.#service = await Balancer.listen(this.layout.ports.webhooks, [REPLICA_PORTS + 1, REPLICA_PORTS + 2]);
+    writeFileSync(this.#nodesFile, JSON.stringify(simulatedNodes().map(({ name, region, zone }) => ({ name, region, zone }))));
     for (const program of this.#programs()) this.keeper.start(program);
     await this.ready();
   }
@@ -261,7 +262,6 @@ export class Bed {
   }
 
   #programs(): Program[] {
-    writeFileSync(this.#nodesFile, JSON.stringify(simulatedNodes().map(({ name, region, zone }) => ({ name, region, zone }))));
     const programs = clusterPrograms(this.layout, this.cluster, this.#nodesFile);
     const named = (name: string) => programs.find((program) => program.name === name)!;
     const replica = (of: string, name: string, flags: Record<string, string>): Program => {

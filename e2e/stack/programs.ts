@@ -27,6 +27,8 @@ export function mainnetProgram(layout: Layout, { validators, blockTime, finality
   };
 }
 
+export const nodeKeyFolder = ({ stateDir }: Layout): string => `${stateDir}/node-keys`;
+
 /** Webhooks, operator and node agent, each with its own kubeconfig and its own key on the chain; and the traffic light, which needs no cluster. */
 export function clusterPrograms(layout: Layout, cluster: Cluster, nodesFile: string): Program[] {
   const chain = (key: string) => ['--chain-endpoints', layout.endpoints.join(','), '--genesis', layout.genesis, '--key', layout.keyFile(key)];
@@ -47,7 +49,7 @@ export function clusterPrograms(layout: Layout, cluster: Cluster, nodesFile: str
       ...chain('operator'), '--lease-namespace', 'enc-system', '--metrics-port', String(layout.ports.operatorMetrics),
     ]),
     ofCluster('node-agent', 'agent', [
-      ...chain('node-operator'), '--nodes-file', nodesFile, '--node-keys', `${layout.stateDir}/node-keys`,
+      ...chain('node-operator'), '--nodes-file', nodesFile, '--node-keys', nodeKeyFolder(layout),
     ]),
     program('traffic-light', 'traffic-light', [
       'start', '--bpci-endpoint', layout.endpoints.join(','), '--genesis', layout.genesis, '--key', layout.keyFile('webhook'),

@@ -3,11 +3,12 @@ import { rmSync } from 'node:fs';
 import path from 'node:path';
 import { ifThere } from '../../../kube/kubeError.js';
 import { RESOURCES } from '../../../kube/kubeObject.js';
+import { nodeKeyFolder } from '../../stack/programs.js';
 import { waitFor } from '../../stack/waitFor.js';
 import { RELAYS, VALIDATORS, WEBHOOKS, validatorName } from '../bed.js';
 import type { Fault, FaultContext } from '../fault.js';
 import { leadingOperator } from '../leadingOperator.js';
-import { agentOf, keyFolder, OFFERS } from '../nodesOwnAgents.js';
+import { agentOf, OFFERS } from '../nodesOwnAgents.js';
 
 const kept = (kind: string, name: (context: FaultContext) => string | Promise<string>): Fault => ({
   kind,
@@ -58,7 +59,7 @@ const ownAgentReplaced: Fault = {
     const node = await nodeWithPods(context);
     const before = await load.keyOfNode(node);
     await bed.keeper.hold(agentOf(node));
-    rmSync(path.join(keyFolder(bed.layout), `${node}.key`));
+    rmSync(path.join(nodeKeyFolder(bed.layout), `${node}.key`));
     const began = performance.now();
     bed.keeper.release(agentOf(node));
     await waitFor(`${node} to be committed with a new key`, async () => ![before, undefined].includes(await load.keyOfNode(node)), WITHIN);
