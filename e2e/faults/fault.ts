@@ -9,8 +9,6 @@ export interface FaultContext {
   load: Load;
   /** Seeded: a whole number from 0 to below `below`. */
   random(below: number): number;
-  /** Validators that vote on though a fault took votes from their log: they count as faulty, so there may be f = 1. */
-  damaged: Set<number>;
 }
 
 export interface Fault {

@@ -23,10 +23,10 @@ const began = Date.now();
 const log = (text: string) => console.log(`${((Date.now() - began) / 1_000).toFixed(1).padStart(6)} s  ${text}`);
 const stateDir = path.join(checkout, '.enc', 'faults');
 
-function independently(bed: Bed, claims: unknown, damaged: number[]): Checked {
+function independently(bed: Bed, claims: unknown): Checked {
   const file = path.join(stateDir, 'claims.json');
   writeFileSync(file, JSON.stringify(claims));
-  const arguments_ = [path.join(checkout, 'dist/e2e/faults/checker/main.js'), bed.layout.mainnetDir, file, damaged.join(',')];
+  const arguments_ = [path.join(checkout, 'dist/e2e/faults/checker/main.js'), bed.layout.mainnetDir, file];
   const { stdout, stderr } = spawnSync(process.execPath, arguments_, { encoding: 'utf8', maxBuffer: 64 * 1024 * 1024 });
   if (stdout === '') throw new Error(`the checker ended without a word: ${stderr}`);
   return JSON.parse(stdout) as Checked;
@@ -48,10 +48,10 @@ try {
   const result = await run(bed, { seconds, settle: settle === 'yes', seed, log });
   await bed.stopPrograms();
   log('programs are stopped; checking what they left');
-  const checked = independently(bed, result.claims, result.damaged);
+  const checked = independently(bed, result.claims);
   log('executing the chain again from genesis');
   const homes = Array.from({ length: VALIDATORS }, (_, index) => bed.home(index));
-  process.exitCode = report(result, checked, replay(homes, checked.stateRoots, result.damaged)) ? 0 : 1;
+  process.exitCode = report(result, checked, replay(homes, checked.stateRoots)) ? 0 : 1;
 } catch (error) {
   // Their logs say why.
   bed.keepState();

@@ -13,12 +13,12 @@ function bpciReplay(home: string): ProcessEnd {
   return { code: status, stdout, stderr: error?.message ?? (signal === null ? stderr : `ended by ${signal}`) };
 }
 
-/** Of the first validator that no fault damaged and whose state root the checker has proved; both lists go by validator. */
-export function replay(homes: readonly string[], stateRoots: readonly (string | null)[], damaged: readonly number[], execute = bpciReplay): Replayed {
+/** Of the first validator whose state root the checker has proved; both lists go by validator. */
+export function replay(homes: readonly string[], stateRoots: readonly (string | null)[], execute = bpciReplay): Replayed {
   const what = 'the chain executed again from genesis gives the same state root (bpci replay)';
   const failed = (detail: string): Replayed => ({ what, holds: false, detail, blocks: 0 });
-  const index = stateRoots.findIndex((root, at) => root !== null && !damaged.includes(at));
-  if (index < 0) return failed('no validator is undamaged and has a proved state');
+  const index = stateRoots.findIndex((root) => root !== null);
+  if (index < 0) return failed('no validator has a proved state');
   const { code, stdout, stderr } = execute(homes[index]!);
   if (code !== 0) return failed(`validator ${index}: ${stderr.trim()}`);
   const root = /^state root +([0-9a-f]{64})/m.exec(stdout)?.[1];

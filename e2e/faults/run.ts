@@ -42,7 +42,6 @@ export interface Run {
   recovery: { leaderMs: number[]; quorumMs: number[]; partitionMs: number[]; operatorMs: number[]; webhooks: WebhookKill[] };
   ownEnds: string[];
   claims: Claims;
-  damaged: number[];
 }
 export interface RunOptions {
   /** Whether the idle cost is also measured after work and rest. */
@@ -118,7 +117,7 @@ export async function run(bed: Bed, options: RunOptions): Promise<Run> {
   const watch = new BlockWatch(bed.layout.endpoints);
   const load = new Load(bed);
   const random = new Random(seed);
-  const context: FaultContext = { bed, watch, load, random: (below) => random.below(below), damaged: new Set() };
+  const context: FaultContext = { bed, watch, load, random: (below) => random.below(below) };
   await load.makeStaying(STAYING_PODS);
   log(`${STAYING_PODS} pods run, and are to stay`);
   watch.start();
@@ -142,6 +141,6 @@ export async function run(bed: Bed, options: RunOptions): Promise<Run> {
   const removedPods = STAYING_PODS - (await load.staying());
   return {
     firstBlockMs, readyMs, idle, injected, skipped, longestPauseMs, blocks: watch.height - first, seconds, answers: load.answers, wrong: load.wrong, removedPods, recovery,
-    ownEnds: bed.keeper.ownEnds.map(({ program, how }) => `${program} (${how})`), claims: load.claims, damaged: [...context.damaged],
+    ownEnds: bed.keeper.ownEnds.map(({ program, how }) => `${program} (${how})`), claims: load.claims,
   };
 }

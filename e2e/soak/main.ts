@@ -80,8 +80,8 @@ async function settle(set: ProcessSet): Promise<void> {
 
 async function judge(set: ProcessSet): Promise<Finding[]> {
   const homes = set.all.map((index) => set.home(index));
-  const { findings, stateRoots } = await check(homes, set.genesis, { transactions: acknowledged, admitted: [], bound: [] }, []);
-  return [...findings, replay(homes, stateRoots, [])];
+  const { findings, stateRoots } = await check(homes, set.genesis, { transactions: acknowledged, admitted: [], bound: [] });
+  return [...findings, replay(homes, stateRoots)];
 }
 
 const set = await ProcessSet.create(SIZE, '--block-time', '500ms');

@@ -8,7 +8,9 @@ import { faultyDisk } from '../testing/faultyDisk.js';
 import { temporaryDirectory } from '../testing/temporaryDirectory.js';
 import { AppendLog } from './appendLog.js';
 import { disk, type Disk } from './durableFile.js';
-import { encodeFrame, encodeLog, LOG_MAGIC, parseLog } from './logFrames.js';
+import { encodeFrame, encodeLog, LOG_MAGIC, parseLog, SECTOR_BYTES } from './logFrames.js';
+
+const HEADER_BYTES = 16;
 
 const reopen = async (file: string): Promise<string[]> => {
   const { log, payloads } = await AppendLog.open(file);
@@ -40,14 +42,70 @@ describe('parseLog', () => {
     );
   });
 
+  /** A durable record that ends at `at`, then `texts` in one write, then zeros. */
+  function withLastWrite(at: number, texts: readonly string[]): { bytes: Buffer; end: number } {
+    const durable = Buffer.concat([LOG_MAGIC, encodeFrame(Buffer.alloc(at - LOG_MAGIC.length - HEADER_BYTES, '.'), LOG_MAGIC.length)]);
+    const content = Buffer.concat([durable, ...texts.map((text) => encodeFrame(utf8(text), at))]);
+    return { bytes: Buffer.concat([content, Buffer.alloc(2 * SECTOR_BYTES)]), end: content.length };
+  }
+  /** Half of them put a header across two sectors. */
+  const offsets = fc.oneof(fc.integer({ min: SECTOR_BYTES - HEADER_BYTES, max: SECTOR_BYTES }), fc.integer({ min: 100, max: 2 * SECTOR_BYTES }));
+  const texts = fc.array(fc.integer({ min: 1, max: 1_200 }).map((length) => 'v'.repeat(length)), { minLength: 1, maxLength: 3 });
+
+  it('calls nothing damaged that a power cut leaves of the last write, whichever of its sectors were written', () => {
+    fc.assert(
+      fc.property(offsets, texts, fc.infiniteStream(fc.boolean()), (at, list, lost) => {
+        const { bytes } = withLastWrite(at, list);
+        for (let sector = 0; sector < bytes.length; sector += SECTOR_BYTES) if (lost.next().value) bytes.subarray(Math.max(at, sector), sector + SECTOR_BYTES).fill(0);
+        const { tail, payloads } = parseLog(bytes);
+        expect(tail).not.toBe('corrupt');
+        expect(payloads.slice(1).map(fromUtf8)).toEqual(list.slice(0, payloads.length - 1));
+      }),
+      { numRuns: 3_000 },
+    );
+  });
+
+  it('nor a last write that ends at any byte', () => {
+    fc.assert(
+      fc.property(offsets, texts, fc.oneof(fc.nat(2 * HEADER_BYTES), fc.nat()), (at, list, written) => {
+        const { bytes, end } = withLastWrite(at, list);
+        expect(parseLog(bytes.fill(0, at + (written % (end - at)))).tail).not.toBe('corrupt');
+      }),
+      { numRuns: 3_000 },
+    );
+  });
+
   it.each([
-    ['a flipped bit in a synced record, with later ones', 0, 'corrupt'],
-    ['a flipped bit in the last batch', 1, 'torn'],
-  ])('%s', (_, victim, tail) => {
-    const first = Buffer.concat([LOG_MAGIC, encodeFrame(utf8('first'), LOG_MAGIC.length)]);
-    const bytes = Buffer.concat([first, encodeFrame(utf8('second'), first.length)]);
-    bytes[(victim === 0 ? first.length : bytes.length) - 2]! ^= 1;
-    expect(parseLog(bytes).tail).toBe(tail);
+    ['a record that was written alone', 100, ['v'.repeat(600)]],
+    ['one whose header lies in two sectors', SECTOR_BYTES - 6, ['v'.repeat(300)]],
+    ['records that were written together', 100, ['first', 'v'.repeat(500), 'last']],
+  ])('sees any flipped bit in the last write: %s', (_, at, list) => {
+    const { bytes, end } = withLastWrite(at, list);
+    for (let bit = 8 * at; bit < 8 * end; bit++) {
+      const damaged = Buffer.from(bytes);
+      damaged[bit >> 3]! ^= 1 << bit % 8;
+      expect(parseLog(damaged).tail, `bit ${bit - 8 * at}`).toBe('corrupt');
+    }
+  });
+
+  it('sees a damaged last record wherever in a sector it begins', () => {
+    for (let at = 100; at < 100 + SECTOR_BYTES; at++) {
+      const { bytes, end } = withLastWrite(at, ['v'.repeat(200)]);
+      expect(parseLog(bytes.fill('w', end - 1, end)).tail, `at ${at}`).toBe('corrupt');
+    }
+  });
+
+  it('sees other data in place of the whole last record', () => {
+    const { bytes, end } = withLastWrite(100, ['v'.repeat(200)]);
+    expect(parseLog(bytes.fill('of another file', 100, end)).tail).toBe('corrupt');
+  });
+
+  it('sees a sector of zeros in a record that a later one says was durable', () => {
+    const { bytes, end } = withLastWrite(100, ['v'.repeat(3 * SECTOR_BYTES)]);
+    bytes.fill(0, SECTOR_BYTES, 2 * SECTOR_BYTES);
+    expect(parseLog(bytes).tail).toBe('torn');
+    encodeFrame(utf8('later'), end).copy(bytes, end);
+    expect(parseLog(bytes).tail).toBe('corrupt');
   });
 
   it('sees damage anywhere in a rewritten log', () => {

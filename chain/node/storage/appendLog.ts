@@ -45,7 +45,7 @@ export class AppendLog {
     const found = await readOrEmpty(disk, file);
     const { payloads, end, tail } = parseLog(found);
     if (tail === 'corrupt') {
-      throw new NodeError('CorruptLog', `${file} is damaged at byte ${end}, in a part that was durable; ${cure}`);
+      throw new NodeError('CorruptLog', `${file} is damaged at byte ${end}, and not as by a write that a crash cut short; ${cure}`);
     }
     check?.(payloads);
     const repaired = await disk.open(file, end === 0 ? 'w' : 'r+', 0o600);

@@ -4,13 +4,16 @@ import { crc32 } from 'node:zlib';
 export const LOG_MAGIC = Buffer.from('ENCLOG1\n');
 /** u32 length of the payload, u32 CRC-32 of what follows, u64 durable length of the file when this was written. */
 const FRAME_HEADER_BYTES = 16;
+const LENGTH_BYTES = 4;
+/** The least that a disk writes at once. */
+export const SECTOR_BYTES = 512;
 export const MAX_PAYLOAD_BYTES = 16 * 1024 * 1024;
 
 export interface ParsedLog {
   payloads: Uint8Array[];
   /** Length of the intact part. */
   end: number;
-  /** 'clean': nothing or zeros follow `end`; 'torn': what follows was never reported durable, cut it off; 'corrupt': it was, and is damaged. */
+  /** 'clean': nothing or zeros follow `end`; 'torn': what follows was never reported durable, cut it off; 'corrupt': it is damaged, and may have been. */
   tail: 'clean' | 'torn' | 'corrupt';
 }
 
@@ -29,27 +32,60 @@ export function encodeLog(payloads: Iterable<Uint8Array>): Buffer {
   return Buffer.concat([content, encodeFrame(new Uint8Array(0), content.length)]);
 }
 
-interface Frame {
-  payload: Uint8Array;
+interface Header {
+  checksum: number;
   durable: number;
+  /** Where its frame ends. */
   end: number;
 }
 
-function frameAt(bytes: Buffer, at: number): Frame | undefined {
+/** Undefined for what no writer puts there. */
+function headerAt(bytes: Buffer, at: number): Header | undefined {
   if (at + FRAME_HEADER_BYTES > bytes.length) return undefined;
   const length = bytes.readUInt32BE(at);
-  const end = at + FRAME_HEADER_BYTES + length;
-  if (length > MAX_PAYLOAD_BYTES || end > bytes.length) return undefined;
-  const durable = bytes.readBigUInt64BE(at + 8);
-  if (durable > BigInt(at)) return undefined;
-  if (crc32(bytes.subarray(at + 8, end)) !== bytes.readUInt32BE(at + 4)) return undefined;
-  return { payload: bytes.subarray(at + FRAME_HEADER_BYTES, end), durable: Number(durable), end };
+  if (length > MAX_PAYLOAD_BYTES) return undefined;
+  const durable = Number(bytes.readBigUInt64BE(at + 8));
+  return durable > at ? undefined : { checksum: bytes.readUInt32BE(at + 4), durable, end: at + FRAME_HEADER_BYTES + length };
+}
+
+function frameAt(bytes: Buffer, at: number): (Header & { payload: Uint8Array }) | undefined {
+  const header = headerAt(bytes, at);
+  if (!header || header.end > bytes.length || crc32(bytes.subarray(at + 8, header.end)) !== header.checksum) return undefined;
+  return { ...header, payload: bytes.subarray(at + FRAME_HEADER_BYTES, header.end) };
+}
+
+const isZeros = (bytes: Buffer): boolean => bytes.every((byte) => byte === 0);
+const sectorAfter = (at: number): number => at - (at % SECTOR_BYTES) + SECTOR_BYTES;
+
+/** Whether, of the bytes from `at` to `stop`, all that lie in one sector are zeros. */
+function lacksSector(bytes: Buffer, at: number, stop: number): boolean {
+  // The first bytes of a length are zeros anyway. Alone in their sector they tell nothing, if that length leads to the very end.
+  const startsWell = sectorAfter(at) - at < LENGTH_BYTES && stop > at + FRAME_HEADER_BYTES && at + FRAME_HEADER_BYTES + bytes.readUInt32BE(at) === stop;
+  for (let from = startsWell ? sectorAfter(at) : at; from < stop; from = sectorAfter(from)) if (isZeros(bytes.subarray(from, sectorAfter(from)))) return true;
+  return false;
+}
+
+/** Whether the bytes from `at` to `stop` can be the beginning of a frame. They are not if only their length says that more should follow. */
+function endsEarly(bytes: Buffer, at: number, stop: number): boolean {
+  if (stop < at + FRAME_HEADER_BYTES) return true;
+  const header = headerAt(bytes, at);
+  return header !== undefined && header.end > stop && crc32(bytes.subarray(at + 8, stop)) !== header.checksum;
 }
 
 /**
- * Reads a log as a crash may have left it. Of frames that were written together and not yet synced any part may be missing; only
- * a later frame that says the damaged place had been durable shows real damage.
+ * Whether a crash can have left what lies between the last intact frame and the last byte that is not zero. Frames are written over zeros,
+ * and a sector is written whole or not at all: so a write that was not finished ends early or lacks a sector, as etcd's `isTornEntry` has it.
  */
+function isTorn(bytes: Buffer, at: number, stop: number): boolean {
+  const holed = lacksSector(bytes, at, stop);
+  for (let later = at + 1; later < stop; later++) {
+    const frame = frameAt(bytes, later);
+    if (frame && (frame.durable > at || !holed)) return false;
+  }
+  return holed || endsEarly(bytes, at, stop);
+}
+
+/** Reads a log as a crash may have left it. Damage to its last write passes for a crash only where it left zeros. */
 export function parseLog(file: Uint8Array): ParsedLog {
   const bytes = Buffer.from(file.buffer, file.byteOffset, file.length);
   const payloads: Uint8Array[] = [];
@@ -60,10 +96,7 @@ export function parseLog(file: Uint8Array): ParsedLog {
     if (frame.payload.length > 0) payloads.push(frame.payload);
     at = frame.end;
   }
-  if (bytes.subarray(at).every((byte) => byte === 0)) return { payloads, end: at, tail: 'clean' };
-  for (let later = at + 1; later < bytes.length; later++) {
-    const frame = frameAt(bytes, later);
-    if (frame && frame.durable > at) return { payloads, end: at, tail: 'corrupt' };
-  }
-  return { payloads, end: at, tail: 'torn' };
+  const stop = bytes.findLastIndex((byte) => byte !== 0) + 1;
+  if (stop <= at) return { payloads, end: at, tail: 'clean' };
+  return { payloads, end: at, tail: isTorn(bytes, at, stop) ? 'torn' : 'corrupt' };
 }

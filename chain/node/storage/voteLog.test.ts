@@ -117,6 +117,16 @@ describe('a vote log', () => {
     await expect(check(file, (await cast(file, 1, 2)) + 1)).rejects.toThrow('holds 2 of the 3 votes');
   });
 
+  it('whose last vote the disk damaged is refused, though no block has counted that vote, and left as it is', async () => {
+    const file = newFile();
+    await cast(file, 1, 2);
+    const damaged = readFileSync(file);
+    damaged[damaged.lastIndexOf('yes')]! ^= 1;
+    writeFileSync(file, damaged);
+    await expect(check(file, 1)).rejects.toMatchObject({ code: 'CorruptLog', exitCode: 2 });
+    expect(readFileSync(file).equals(damaged)).toBe(true);
+  });
+
   it.each([
     ['removed', (file: string) => rmSync(file)],
     ['emptied', (file: string) => writeFileSync(file, '')],

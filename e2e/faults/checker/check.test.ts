@@ -90,7 +90,7 @@ const claims: Claims = {
   admitted: [{ uid: uid(2), name: 'pod-2' }],
   bound: [{ uid: uid(3), name: 'pod-3', node: 'eu-1' }],
 };
-const failing = async (promised = claims) => (await check(homes, genesis, promised, [])).findings.filter(({ holds }) => !holds).map(({ what, detail }) => `${what}: ${detail}`);
+const failing = async (promised = claims) => (await check(homes, genesis, promised)).findings.filter(({ holds }) => !holds).map(({ what, detail }) => `${what}: ${detail}`);
 
 beforeEach(async () => {
   directory = mkdtempSync(path.join(tmpdir(), 'enc-checker-'));
@@ -141,7 +141,7 @@ describe('the checker', () => {
     homes[1] = path.join(directory, 'damaged');
     await write(homes[1], { state });
     expect(await failing()).toEqual([expect.stringMatching(/^validator 1: its state leads to the root.*: height 4: \d records lead to/)]);
-    expect((await check(homes, genesis, claims, [])).stateRoots).toEqual([rootOf(STATE), null]);
+    expect((await check(homes, genesis, claims)).stateRoots).toEqual([rootOf(STATE), null]);
   });
 
   it('finds money that was made, though all have certified the state', async () => {

@@ -105,8 +105,8 @@ export function contradictions(votes: readonly Vote[]): string[] {
   return found;
 }
 
-/** Where every validator has its data and none runs. `mayForget` = validators whose log a fault damaged: they count as faulty, their votes are not judged. */
-export async function check(homes: readonly string[], genesis: Genesis, claims: Claims, mayForget: readonly number[]): Promise<Checked> {
+/** Where every validator has its data and none runs. */
+export async function check(homes: readonly string[], genesis: Genesis, claims: Claims): Promise<Checked> {
   const findings: Finding[] = [];
   const attempt = (what: string, act: () => string) => {
     try {
@@ -158,10 +158,10 @@ export async function check(homes: readonly string[], genesis: Genesis, claims: 
     return `${judged?.verdicts ?? 0} verdicts and ${judged?.placements ?? 0} placements of such data`;
   });
   attempt('no vote contradicts another of its validator', () => {
-    const logs = homes.map((home, index) => (mayForget.includes(index) ? [] : votesOf(home)));
+    const logs = homes.map((home) => votesOf(home));
     const found = logs.flatMap((votes, index) => contradictions(votes).map((one) => `validator ${index}: ${one}`));
     if (found.length > 0) throw new Error(found.slice(0, 3).join('; '));
-    return `${logs.reduce((sum, votes) => sum + votes.length, 0)} votes${mayForget.length > 0 ? `; those of validator ${mayForget.join(', ')} not judged, a fault damaged its log` : ''}`;
+    return `${logs.reduce((sum, votes) => sum + votes.length, 0)} votes`;
   });
   const lost = [
     ...claims.transactions.filter((id) => !derived.receipts.has(id)).map((id) => `receipt ${id}`),

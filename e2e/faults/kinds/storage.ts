@@ -1,24 +1,18 @@
 // A full disk under one validator, and log tails as a crash or a bad disk leaves them.
-import { appendFileSync, closeSync, openSync, readFileSync, statSync, writeFileSync, writeSync } from 'node:fs';
-import { randomBytes } from 'node:crypto';
+import { closeSync, openSync, readFileSync, writeFileSync, writeSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { homeFiles } from '../../../chain/node/config.js';
+import { encodeFrame, parseLog } from '../../../chain/node/storage/logFrames.js';
 import { waitFor } from '../../stack/waitFor.js';
 import { ON_SMALL_DISK, validatorName } from '../bed.js';
 import type { Fault } from '../fault.js';
 
 const FULL_MS = 5_000;
 const TORN_BYTES = 200;
-const MAGIC_BYTES = 8;
 const LAST_BYTES = 24;
 
 /** Where the frames end: zeros that were allocated ahead follow. */
-function endOf(file: string): number {
-  const content = readFileSync(file);
-  let end = content.length;
-  while (end > 0 && content[end - 1] === 0) end--;
-  return end;
-}
+const endOf = (file: string): number => parseLog(readFileSync(file)).end;
 
 /** While the validator is down. */
 function overwrite(file: string, at: number, bytes: Uint8Array): void {
@@ -48,32 +42,28 @@ export const storageFaults: Fault[] = [
         const validator = random(ON_SMALL_DISK);
         const file = homeFiles(bed.home(validator))[which];
         await bed.keeper.hold(validatorName(validator));
-        const garbage = randomBytes(1 + random(TORN_BYTES));
         const end = endOf(file);
-        if (end + garbage.length < statSync(file).size) overwrite(file, end, garbage);
-        else appendFileSync(file, garbage);
+        const begun = encodeFrame(Buffer.alloc(TORN_BYTES, '?'), end).subarray(0, 1 + random(TORN_BYTES));
+        overwrite(file, end, begun);
         bed.keeper.release(validatorName(validator));
-        return `validator ${validator}, ${garbage.length} bytes of a frame never finished`;
+        return `validator ${validator}, ${begun.length} bytes of a frame never finished`;
       },
     }),
   ),
   {
     kind: 'corrupt tail of a votes log',
-    async inject({ bed, random, damaged }) {
+    async inject({ bed, random }) {
       const validator = random(ON_SMALL_DISK);
       const name = validatorName(validator);
       const file = homeFiles(bed.home(validator)).votes;
       await bed.keeper.hold(name);
       const whole = readFileSync(file);
-      overwrite(file, Math.max(MAGIC_BYTES, endOf(file) - LAST_BYTES), randomBytes(LAST_BYTES));
+      overwrite(file, endOf(file) - LAST_BYTES, Buffer.alloc(LAST_BYTES, '?'));
       const ends = bed.keeper.ownEnds.length;
       bed.keeper.release(name);
       const refused = () => bed.keeper.ownEnds.slice(ends).some(({ program }) => program === name);
       await waitFor(`${name} to start, or to refuse to`, async () => refused() || (await bed.heights())[validator]! > 0);
-      if (!refused()) {
-        damaged.add(validator);
-        return `validator ${validator}, its last vote destroyed: it votes on, so it counts as faulty`;
-      }
+      if (!refused()) throw new Error(`${name} votes on, though its last vote was destroyed`);
       await bed.keeper.hold(name);
       writeFileSync(file, whole);
       bed.keeper.release(name);
