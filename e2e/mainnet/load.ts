@@ -3,6 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { KubeApi } from '../../kube/kubeApi.js';
 import { kubeApiFromFile } from '../../kube/kubeApiFromFile.js';
 import type { KubeError } from '../../kube/kubeError.js';
+import { DEMO_IMAGE } from '../cluster/images/ensureImages.js';
 import { receiptIdIn } from '../story/resources.js';
 import type { RunningMainnet } from './runningMainnet.js';
 
@@ -27,7 +28,7 @@ const PAUSE_MS = 400;
 const DELETE_EVERY_MS = 15_000;
 
 function pod(name: string, nodeName?: string): object {
-  const container = { name: 'main', image: 'enc.local/demo:1', imagePullPolicy: 'Never', resources: { requests: { cpu: '1m', memory: '8Mi' } } };
+  const container = { name: 'main', image: DEMO_IMAGE, imagePullPolicy: 'Never', resources: { requests: { cpu: '1m', memory: '8Mi' } } };
   return {
     apiVersion: 'v1',
     kind: 'Pod',

@@ -199,7 +199,7 @@ describe('a mainnet that helm installed', () => {
   it('lets a stranger in the cluster reach neither the chain nor the admission port, though it reaches others', async () => {
     const reach = await probePods(mainnet);
     const unenforced = mainnet.cluster.capabilities.networkPolicy ? undefined : 'nothing is known to enforce NetworkPolicies in this cluster (ENC_NETWORK_POLICY=enforced says that something does)';
-    expect(reach, unenforced).toEqual({ open: true, api: false, peer: false, admission: false });
+    expect(reach, unenforced).toEqual({ open: true, api: false, peer: false, admission: false, ping: false });
   });
 
   it('lets the operator that stands by see that the one that leads is there', async () => {

@@ -4,9 +4,10 @@ import { getJson, must } from '../stack/kubectl.js';
 import { waitFor } from '../stack/waitFor.js';
 import { NAMESPACE, RELEASE } from './chart.js';
 import type { RunningMainnet } from './runningMainnet.js';
-import { strangerPod } from './strangerPod.js';
+import { pingingPod, strangerPod } from './strangerPod.js';
 
 const STRANGERS = 'strangers';
+const ITSELF = '127.0.0.1';
 
 interface Pod {
   spec: { containers: { ports?: { name: string; containerPort: number }[] }[] };
@@ -23,8 +24,8 @@ function portOf(pod: Pod, name: string): [hosts: string[], port: number] {
   return [addressesOf(pod), pod.spec.containers.flatMap(({ ports = [] }) => ports).find((port) => port.name === name)!.containerPort];
 }
 
-/** `open`: at all of its addresses; the others: at any. */
-export async function probePods({ kubectl }: RunningMainnet): Promise<Record<'open' | 'api' | 'peer' | 'admission', boolean>> {
+/** `open`: at all of its addresses, and the pinger reaches itself; the others: at any. `ping` is to a validator. */
+export async function probePods({ kubectl }: RunningMainnet): Promise<Record<'open' | 'api' | 'peer' | 'admission' | 'ping', boolean>> {
   await must(kubectl, ['create', 'namespace', STRANGERS]);
   try {
     await must(kubectl, ['create', '-f', '-'], strangerPod(STRANGERS, 'open', ['-e', "require('net').createServer(s=>s.end()).listen(9000)"]));
@@ -41,10 +42,18 @@ export async function probePods({ kubectl }: RunningMainnet): Promise<Record<'op
       peer: portOf(validator, 'peer'),
       admission: portOf(await running(`${RELEASE}-webhooks-0`, NAMESPACE), 'webhooks'),
     };
-    await must(kubectl, ['create', '-f', '-'], strangerPod(STRANGERS, 'stranger', ['-e', PROBE, JSON.stringify(targets)]));
-    await waitFor('the probe to end', async () => (await getJson<Pod>(kubectl, ['pod', 'stranger', '-n', STRANGERS]))?.status.phase === 'Succeeded');
-    const { open, api, peer, admission } = JSON.parse(await must(kubectl, ['logs', 'stranger', '-n', STRANGERS])) as Record<keyof typeof targets, boolean[]>;
-    return { open: !open.includes(false), api: api.includes(true), peer: peer.includes(true), admission: admission.includes(true) };
+    const printedBy = async (name: string, manifest: string) => {
+      await must(kubectl, ['create', '-f', '-'], manifest);
+      await waitFor(`the ${name} to end`, async () => (await getJson<Pod>(kubectl, ['pod', name, '-n', STRANGERS]))?.status.phase === 'Succeeded');
+      return must(kubectl, ['logs', name, '-n', STRANGERS]);
+    };
+    const [probed, pinged] = await Promise.all([
+      printedBy('probe', strangerPod(STRANGERS, 'probe', ['-e', PROBE, JSON.stringify(targets)])),
+      printedBy('pinger', pingingPod(STRANGERS, 'pinger', [ITSELF, ...addressesOf(validator)])),
+    ]);
+    const { open, api, peer, admission } = JSON.parse(probed) as Record<keyof typeof targets, boolean[]>;
+    const [first, ...others] = pinged.trim().split('\n');
+    return { open: !open.includes(false) && first === ITSELF, api: api.includes(true), peer: peer.includes(true), admission: admission.includes(true), ping: others.length > 0 };
   } finally {
     await kubectl(['delete', 'namespace', STRANGERS, '--wait=false']);
   }

@@ -1,5 +1,5 @@
 // Builds the images that a cluster starts with from the Go programs beside this file, and keeps their archives in the cache.
-import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { contentKey } from '../build/contentKey.js';
 import type { BuildContext } from '../build/ensureBinaries.js';
@@ -18,7 +18,7 @@ interface ImageSource {
 }
 
 export const PAUSE_IMAGE = 'enc.local/pause:1';
-const DEMO_IMAGE = 'enc.local/demo:1';
+export const DEMO_IMAGE = 'enc.local/demo:1';
 
 const sources: readonly ImageSource[] = [
   { name: 'pause', reference: PAUSE_IMAGE, user: '65535:65535' },
@@ -40,7 +40,7 @@ export async function ensureImages({ cacheDir, log }: BuildContext): Promise<Ima
   for (const { name, ...image } of sources) {
     const source = path.join(clusterSources, 'images', name);
     const key = contentKey([
-      ...['go.mod', 'main.go'].map((file) => readFileSync(path.join(source, file), 'utf8')),
+      ...readdirSync(source).toSorted().map((file) => readFileSync(path.join(source, file), 'utf8')),
       JSON.stringify(image),
       go.version,
       go.platform,

@@ -1,6 +1,7 @@
-// What a kind cluster of an own node image needs besides kind: its configuration, routes between the nodes' pods, volumes, and a DNS that answers.
+// What a kind cluster of an own node image needs besides kind: its configuration, routes between the nodes' pods, a firewall for their pings, volumes, and a DNS that answers.
 import { isIP } from 'node:net';
 import type { AdminKubectl } from '../adminKubectl.js';
+import { DROP_PINGS } from '../node/networkPolicies.js';
 import type { IpFamily } from '../provider.js';
 import { applyVolumes, volumeFolders } from '../services/volumes.js';
 import { eventually } from '../shell/eventually.js';
@@ -45,10 +46,16 @@ function routesTo({ metadata, spec, status }: NodeAddress): string[] {
   });
 }
 
-/** By a unit of the node, for a node that starts again has lost them. */
-async function keepRoutes(on: string, others: readonly NodeAddress[], environment: NodeJS.ProcessEnv): Promise<void> {
-  const unit = ['[Service]', 'Type=oneshot', ...others.flatMap(routesTo).map((route) => `ExecStart=${route}`), '[Install]', 'WantedBy=multi-user.target'].join('\n');
-  await runCommand('docker', ['exec', on, 'sh', '-c', 'echo "$1" > /etc/systemd/system/pod-routes.service && systemctl enable --now pod-routes', 'sh', unit], { environment });
+/** Each replaces itself, as the routes do: `-` lets the removal fail. */
+function pingRules(family: IpFamily): string[] {
+  const programs = ({ ipv4: ['iptables'], ipv6: ['ip6tables'], dual: ['iptables', 'ip6tables'] } as const)[family];
+  return programs.flatMap((program) => [`-${program} -w -t mangle -D`, `${program} -w -t mangle -A`].map((command) => `${command} FORWARD ${DROP_PINGS[program].join(' ')}`));
+}
+
+/** By a unit of the node, for a node that starts again has lost what they did. */
+async function runAtEveryStart(on: string, commands: readonly string[], environment: NodeJS.ProcessEnv): Promise<void> {
+  const unit = ['[Service]', 'Type=oneshot', ...commands.map((command) => `ExecStart=${command}`), '[Install]', 'WantedBy=multi-user.target'].join('\n');
+  await runCommand('docker', ['exec', on, 'sh', '-c', 'echo "$1" > /etc/systemd/system/pod-network.service && systemctl enable --now pod-network', 'sh', unit], { environment });
 }
 
 export async function completeCluster(kubectl: AdminKubectl, environment: NodeJS.ProcessEnv, family: IpFamily): Promise<string[]> {
@@ -63,7 +70,7 @@ export async function completeCluster(kubectl: AdminKubectl, environment: NodeJS
     { timeoutMs: 60_000 },
   );
   const names = nodes.map(({ metadata }) => metadata.name);
-  for (const on of names) await keepRoutes(on, nodes.filter(({ metadata }) => metadata.name !== on), environment);
+  for (const on of names) await runAtEveryStart(on, [...pingRules(family), ...nodes.filter(({ metadata }) => metadata.name !== on).flatMap(routesTo)], environment);
   // One node is too few for a mainnet: the control plane takes pods as well.
   await kubectl(['taint', 'nodes', '--all', 'node-role.kubernetes.io/control-plane-']).catch(() => undefined);
   for (const node of names) await runCommand('docker', ['exec', node, 'mkdir', '-p', ...volumeFolders(VOLUMES)], { environment });

@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync
 import path from 'node:path';
 import { network } from '../local/network.js';
 import { runCommand, tryCommand } from '../shell/runCommand.js';
-import { FIREWALL_CHAINS, removeSets } from './networkPolicies.js';
+import { DROP_PINGS, FIREWALL_CHAINS, removeSets } from './networkPolicies.js';
 import { removeChains } from './removeChains.js';
 
 const { bridge, pods, nodeAddress, nodePrefix, apiServerService } = network;
@@ -11,10 +11,10 @@ const SYSCTLS: Record<string, string> = {
   '/proc/sys/net/ipv4/ip_forward': '1',
   '/proc/sys/net/bridge/bridge-nf-call-iptables': '1',
 };
-const CHAINS = { toApiServer: 'ENC-API', wayOut: 'ENC-OUT', forward: 'ENC-FORWARD' };
+const CHAINS = { toApiServer: 'ENC-API', wayOut: 'ENC-OUT', forward: 'ENC-FORWARD', pings: 'ENC-PINGS' };
 
 interface Rule {
-  table: 'nat' | 'filter';
+  table: 'nat' | 'filter' | 'mangle';
   chain: string;
   /** Chains of the system from which ours is entered, each at its head, where only what enforces NetworkPolicies is before it. */
   from: string[];
@@ -41,6 +41,7 @@ export function hostRules(apiServerPort: number): Rule[] {
         ['-o', bridge, '-j', 'ACCEPT'],
       ],
     },
+    { table: 'mangle', chain: CHAINS.pings, from: ['FORWARD'], rules: [['-i', bridge, ...DROP_PINGS.iptables]] },
   ];
 }
 

@@ -11,6 +11,12 @@ export const FIREWALL_CHAINS = 'KUBE-ROUTER-';
 /** What it calls an ipset, one that is being filled included: a hash in base 32. */
 const SETS = /^(?:KUBE-SRC|KUBE-DST|TMP)-[A-Z2-7]{16}$/;
 
+/** kube-router lets every ping pass, with whatever it carries. These rules, for FORWARD of the table mangle, come before its own. */
+export const DROP_PINGS = {
+  iptables: ['-p', 'icmp', '--icmp-type', 'echo-request', '-j', 'DROP'],
+  ip6tables: ['-p', 'icmpv6', '--icmpv6-type', 'echo-request', '-j', 'DROP'],
+};
+
 export interface FirewallSettings {
   command: string;
   kubeconfig: string;

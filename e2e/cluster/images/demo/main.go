@@ -1,4 +1,4 @@
-// Demo is the workload of examples and tests: it serves where it runs and what class of data it holds, runs for a while as a Job, or fetches a URL to try a flow.
+// Demo is the workload of examples and tests: it serves where it runs and what class of data it holds, runs for a while as a Job, or fetches a URL or pings to try a flow.
 package main
 
 import (
@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"os"
 	"os/signal"
+	"strings"
 	"syscall"
 	"time"
 )
@@ -86,13 +87,16 @@ func fetch(ctx context.Context, url string, timeout time.Duration) error {
 func run() error {
 	duration := flag.Duration("run-for", 0, "run this long and exit with 0, as a Job does")
 	url := flag.String("fetch", "", "print what this URL answers and exit; not 0 unless it answers 2xx")
-	timeout := flag.Duration("timeout", 5*time.Second, "how long --fetch waits")
+	pinged := flag.String("ping", "", "print those of these addresses, parted by commas, that send a ping's data back, and exit")
+	timeout := flag.Duration("timeout", 5*time.Second, "how long --fetch waits, and --ping for each address")
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, syscall.SIGINT)
 	defer stop()
 	switch {
 	case *url != "":
 		return fetch(ctx, *url, *timeout)
+	case *pinged != "":
+		return pingAll(strings.Split(*pinged, ","), *timeout)
 	case *duration > 0:
 		return runFor(ctx, *duration)
 	}
