@@ -70,6 +70,10 @@ export const RUNTIME_LABELS = {
   moving: `runtime.${GROUP}/moving`,
 } as const;
 
+/** Names of the operator's NetworkPolicies: the one that cuts pods off, and how those begin that limit flows. */
+export const CUT_POLICY = 'enc-cut';
+export const FLOWS_POLICY_PREFIX = 'enc-flows-';
+
 /** Whether the operator has cut the pod off. */
 export const isCut = ({ metadata }: { metadata: { labels?: Readonly<Record<string, string>> | undefined } }): boolean => metadata.labels?.[RUNTIME_LABELS.cut] === 'true';
 

@@ -46,7 +46,7 @@ describe('webhookConfigurations', () => {
       expect(namespaceSelector).toEqual(name === 'operator.enc.metanode.io' ? {} : byName('NotIn'));
       expect(objectSelector).toBeUndefined();
       const identities = name === 'status.enc.metanode.io';
-      const limited = ['identity', 'admission', 'status', 'definitions', 'erasure', 'operator'].map((part) => `${part}.enc.metanode.io`);
+      const limited = ['identity', 'admission', 'status', 'definitions', 'erasure', 'flows', 'operator'].map((part) => `${part}.enc.metanode.io`);
       expect(matchConditions === undefined).toBe(!limited.includes(name));
       if (identities) expect(JSON.stringify(matchConditions)).toContain('system:nodes');
       if (name === 'admission.enc.metanode.io')

@@ -6,6 +6,7 @@ import { ifThere } from '../kube/kubeError.js';
 import { RESOURCES } from '../kube/kubeObject.js';
 import { serverSideApply } from '../kube/serverSideApply.js';
 import { REACHING_PATH } from './checks/hostVolume.js';
+import { BEARS_ON_FLOWS } from './checks/networkPolicy.js';
 import { LACKS_IDENTITY } from './identityPolicy.js';
 import { apply, CONFIGURATION, FIELD_MANAGER, OPERATOR_USER, orNothing, locationOf } from './ownObjects.js';
 import { registry, type Registration } from './registry.js';
@@ -122,6 +123,15 @@ const operators = ({ operatorUser = OPERATOR_USER }: Known) => ({
   matchConditions: [{ name: 'the-operator', expression: `request.userInfo.username == ${JSON.stringify(operatorUser)}` }],
 });
 
+/** Pods are cut off, and namespaces go, while this program is stopped. */
+const flows = (known: Known) => ({
+  matchConditions: [
+    { name: 'not-the-operator', expression: `request.userInfo.username != ${JSON.stringify(known.operatorUser ?? OPERATOR_USER)}` },
+    { name: 'not-deleted-by-the-control-plane', expression: `!(request.operation == "DELETE" && ${byControlPlane(known)})` },
+    { name: 'bears-on-flows', expression: BEARS_ON_FLOWS },
+  ],
+});
+
 const IDENTITY = { matchConditions: [{ name: 'lacks-identity', expression: LACKS_IDENTITY }] };
 
 /** Secrets elsewhere are nobody's business here. */
@@ -155,6 +165,7 @@ export function webhookConfigurations(reachable: Reachable, known: Known = {}): 
         hook('status', PATHS.validate, askedIn('status'), reachable, { ...elsewhere, matchConditions: [...controlPlane(known), notTheOperators(known)] }),
         hook('erasure', PATHS.validate, askedIn('erasure'), reachable, { ...elsewhere, ...ERASURES }),
         hook('definitions', PATHS.validate, askedIn('definitions'), reachable, { ...elsewhere, ...OWN_DEFINITIONS }),
+        hook('flows', PATHS.validate, askedIn('flows'), reachable, { ...elsewhere, ...flows(known) }),
         hook('operator', PATHS.validate, ofOperator, reachable, operators(known)),
         hook('control-plane', PATHS.validate, askedThere, reachable, { namespaceSelector: namespacesBy('In', known), ...there(known) }),
         // A node is drained when something is wrong, and a pod that is deleted is nobody's question either.

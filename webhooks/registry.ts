@@ -9,6 +9,7 @@ import { checkEviction } from './checks/eviction.js';
 import { warnOfSelected } from './checks/freedNamespaces.js';
 import { checkHostVolume } from './checks/hostVolume.js';
 import { checkNamespace, warnOfEnforcement } from './checks/namespace.js';
+import { checkNetworkPolicy } from './checks/networkPolicy.js';
 import { checkOperatorsSlices, checkOperatorsWork } from './checks/operatorsWork.js';
 import { checkEphemeralContainers, checkPod, checkPodStatus, identifyPod } from './checks/pod.js';
 import { checkResource, checkStatus, warnOfMeaning } from './checks/resource.js';
@@ -30,7 +31,7 @@ export interface Registration {
   /** Of what policies refused. */
   hint?: Hint;
   /** Part of the webhook configuration it is asked in; by default that of its group. */
-  asked?: 'status' | 'definitions' | 'erasure' | 'operator' | 'evictions';
+  asked?: 'status' | 'definitions' | 'erasure' | 'operator' | 'evictions' | 'flows';
   /** Operations that are asked about on the control plane's own ground too, where nobody is held up. */
   askedThere?: Operation[];
   /** Operations of the operator's account that are asked about wherever it writes. */
@@ -80,6 +81,7 @@ export const registry: readonly Registration[] = [
     ['batch', 'jobs'],
   ].map(([group, resource]) => core(resource!, ['CREATE', 'UPDATE'], checkOperatorsWork, { group: group!, asked: 'operator' })),
   core('endpointslices', ['CREATE', 'UPDATE'], checkOperatorsSlices, { group: 'discovery.k8s.io', asked: 'operator' }),
+  core('networkpolicies', ['CREATE', 'UPDATE', 'DELETE'], checkNetworkPolicy, { group: 'networking.k8s.io', asked: 'flows' }),
   core('workloads/scale', ['UPDATE'], checkScale, { group: GROUP, version: VERSION }),
   ...KINDS.flatMap((kind): Registration[] => {
     const of = { group: GROUP, version: VERSION, scope: kind === 'Workload' ? ('Namespaced' as const) : ('Cluster' as const) };

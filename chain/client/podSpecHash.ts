@@ -13,3 +13,6 @@ export function podSpecHash(pod: PodWithSpec): string {
 export function legacyPodSpecHash(pod: PodWithSpec): string | undefined {
   return pod.spec?.['activeDeadlineSeconds'] === undefined ? undefined : sha256OfJson(podSpecSubject(pod, ['schedulingGates']));
 }
+
+/** Of another kind's, of which nothing changes after admission. */
+export const wholeSpecHash = (spec: object): string => sha256OfJson(spec);

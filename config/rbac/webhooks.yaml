@@ -1,4 +1,4 @@
-# What the webhook server may do: read namespaces' labels, LimitRanges and pods, keep its own two configurations, and the openings of personal names.
+# What the webhook server may do: read namespaces' labels, LimitRanges and pods, ask for a user's rights, keep its own two configurations, and the openings of personal names.
 apiVersion: v1
 kind: Namespace
 metadata: { name: enc-personal }
@@ -29,6 +29,9 @@ rules:
   - apiGroups: ['']
     resources: [limitranges]
     verbs: [list] # what a Workload's pods will be given
+  - apiGroups: [authorization.k8s.io]
+    resources: [subjectaccessreviews]
+    verbs: [create] # whether who writes a NetworkPolicy may open flows
   - apiGroups: [admissionregistration.k8s.io]
     resources: [mutatingwebhookconfigurations, validatingwebhookconfigurations]
     verbs: [list, watch]

@@ -12,6 +12,7 @@ import { NO_REAL_NODE, startStack, type RunningStack } from './runningStack.js';
 
 const [PLAIN, TLS] = [8080, 8443];
 const BOTH = [PLAIN, TLS];
+const US_STAYS = { apiVersion: 'enc.metanode.io/v1alpha1', kind: 'TrafficRule', metadata: { name: 'us-stays' }, spec: { source: { regions: ['US'] }, destination: { regions: ['EU'] }, operationTypes: ['Transfer'], light: 'Red', clause: { text: 'It stays.' } } };
 const patiently = { timeout: 60_000, interval: 500 };
 /** Prints the ports that take a connection. */
 const PROBE = `const [host, ...ports] = process.argv.slice(1);
@@ -39,6 +40,8 @@ async function running(name: string, classification: string, region: string, lab
     metadata: { name, namespace: 'payments', labels: { [LABELS.dataClassification]: classification, [LABELS.dataRegion]: region, ...labels } },
     spec: {
       nodeSelector: { 'enc.metanode.io/runtime': 'real' },
+      // What containerd 2 gives every pod, and admission lets any ask for: pings without a capability.
+      securityContext: { sysctls: [{ name: 'net.ipv4.ping_group_range', value: '0 2147483647' }] },
       containers: BOTH.map((port) => ({ name: `at-${port}`, image: 'enc.local/demo:1', imagePullPolicy: 'Never', env: [{ name: 'PORT', value: String(port) }] })),
     },
   });
@@ -50,6 +53,15 @@ async function running(name: string, classification: string, region: string, lab
 
 const openPorts = (from: Pod | undefined, to: Pod | undefined) => async () =>
   (await runCommand('nsenter', ['--net', `--target=${pidOf(from!)}`, process.execPath, '-e', PROBE, to!.status.podIP, ...BOTH.map(String)])).match(/\d+/g)?.map(Number).toSorted() ?? [];
+
+/** Whether a ping carries data there and back. One to the pod itself shows that it can ping at all. */
+async function pings(from: Pod | undefined, to: Pod | undefined): Promise<boolean> {
+  const pid = pidOf(from!);
+  const answered = await runCommand('nsenter', ['--net', `--target=${pid}`, `/proc/${pid}/exe`, '--timeout=1s', `--ping=${from!.status.podIP},${to!.status.podIP}`]);
+  const [own, other] = answered.trim().split('\n');
+  expect(own).toBe(from!.status.podIP);
+  return other !== undefined;
+}
 
 beforeAll(async () => {
   stack = await startStack();
@@ -78,11 +90,24 @@ it('a Yellow rule leaves the ports of its encrypt, and none where nothing limits
 });
 
 it('a Red rule about transfers closes what a pod sends, and not what it is sent', async () => {
-  await apply({ apiVersion: 'enc.metanode.io/v1alpha1', kind: 'TrafficRule', metadata: { name: 'us-stays' }, spec: { source: { regions: ['US'] }, destination: { regions: ['EU'] }, operationTypes: ['Transfer'], light: 'Red', clause: { text: 'It stays.' } } });
+  await apply(US_STAYS);
   await expect.poll(openPorts(encrypting, receiver), patiently).toEqual([]);
+  expect(await pings(encrypting, receiver)).toBe(false);
   expect(await openPorts(receiver, encrypting)()).toEqual(BOTH);
   await must(kubectl, ['delete', 'trafficrule', 'us-stays']);
   await expect.poll(openPorts(encrypting, receiver), patiently).toEqual(BOTH);
+});
+
+it('an egress rule opens what is Red: the namespace’s editor is refused it, and an administrator leaves a receipt', async () => {
+  await apply(US_STAYS);
+  await expect.poll(openPorts(encrypting, receiver), patiently).toEqual([]);
+  await must(kubectl, ['create', 'rolebinding', 'editor', '-n', 'payments', '--clusterrole=edit', '--user=editor']);
+  const allowAll = JSON.stringify({ apiVersion: 'networking.k8s.io/v1', kind: 'NetworkPolicy', metadata: { name: 'all', namespace: 'payments' }, spec: { podSelector: {}, policyTypes: ['Egress'], egress: [{}] } });
+  await expect.poll(async () => (await kubectl(['create', '--as=editor', '-f', '-'], allowAll)).stderr, patiently).toMatch(/refused.*OpensFlows.*\(receipt /);
+  expect(await openPorts(encrypting, receiver)()).toEqual([]);
+  expect(await kubectl(['create', '-f', '-'], allowAll)).toMatchObject({ code: 0, stderr: expect.stringMatching(/OpensFlows[^]*receipt /) });
+  await expect.poll(openPorts(encrypting, receiver), patiently).toEqual(BOTH);
+  await must(kubectl, ['delete', '-n', 'payments', 'networkpolicy/all', 'trafficrule/us-stays']);
 });
 
 it('encryption-in-transit as it is shipped leaves TLS to a pod that says it encrypts, and cuts off another both ways', async () => {
@@ -90,5 +115,6 @@ it('encryption-in-transit as it is shipped leaves TLS to a pod that says it encr
   await expect.poll(openPorts(encrypting, receiver), patiently).toEqual([TLS]);
   await expect.poll(openPorts(receiver, careless), patiently).toEqual([]);
   expect(await openPorts(careless, receiver)()).toEqual([]);
+  expect(await pings(careless, receiver)).toBe(false);
   expect(await openPorts(receiver, encrypting)()).toEqual(BOTH);
 });

@@ -1,5 +1,5 @@
 // Decides the next step for a running pod whose judgement calls for one: move it, cut it off, remove it, or let it be. Pure.
-import { isCut, RUNTIME_LABELS } from '../../api/labels.js';
+import { CUT_POLICY, isCut, RUNTIME_LABELS } from '../../api/labels.js';
 import { controllerOf, isReady, STARTING, type Pod } from '../../kube/kubeObject.js';
 import { byText } from '../../policy/compiledPolicySet.js';
 import type { PodSpecLike } from '../../policy/pod/podLike.js';
@@ -9,7 +9,6 @@ import { waitsForClaimOf } from '../scheduler/claimUsers.js';
 import { isOver, stays } from '../scheduler/decide.js';
 import type { Judgement } from './judge.js';
 import type { MovedFrom } from './movedFrom.js';
-import { CUT_POLICY } from './networkPolicies.js';
 
 /** On the old pod of a move: the uids of its controller's pods before the move, by which the one that takes its place is told. */
 export const BEFORE_ANNOTATION = 'runtime.enc.metanode.io/before';

@@ -1,6 +1,6 @@
 // Makes NetworkPolicies of the traffic light: for each class and region of data in a namespace, which regions its pods may send to. Pure.
 import { DAY_MS } from '../../api/durations.js';
-import { LABELS, PLACES, RUNTIME_LABELS } from '../../api/labels.js';
+import { CUT_POLICY, FLOWS_POLICY_PREFIX, LABELS, PLACES, RUNTIME_LABELS } from '../../api/labels.js';
 import { recipientFault } from '../../api/noticeRecipient.js';
 import { ENCRYPTION_LABEL } from '../../policy/question.js';
 import { SEVERITY } from '../../policy/trafficLight/decideFlow.js';
@@ -16,7 +16,6 @@ import type { Told } from '../notices/noticeBook.js';
 export const MANAGED = { 'app.kubernetes.io/managed-by': 'enc-operator' };
 export const MANAGED_SELECTOR = 'app.kubernetes.io/managed-by=enc-operator';
 export const OTHERS_SELECTOR = 'app.kubernetes.io/managed-by!=enc-operator';
-export const CUT_POLICY = 'enc-cut';
 export const LIGHTS_ANNOTATION = 'runtime.enc.metanode.io/lights';
 /** By the key of each notice since when it is to be sent, ms since the epoch; 0 when it was taken. */
 export const NOTICES_ANNOTATION = 'runtime.enc.metanode.io/notices';
@@ -153,7 +152,7 @@ function heldBack(flow: Flow, region: string, told: Told | undefined): Flow {
   return { ...flow, open: false, ports: null, why: `nobody took the notice of ${sender.kind} ${sender.name} that rule ${rule} asks for` };
 }
 
-export const flowsPolicyName = ({ classification, sourceRegion }: Pick<Group, 'classification' | 'sourceRegion'>): string => `enc-flows-${classification}-${sourceRegion}`.toLowerCase();
+export const flowsPolicyName = ({ classification, sourceRegion }: Pick<Group, 'classification' | 'sourceRegion'>): string => `${FLOWS_POLICY_PREFIX}${classification}-${sourceRegion}`.toLowerCase();
 
 /** None where data may go anywhere: nothing has to be kept apart. */
 function groupPolicy(namespace: string, { classification, sourceRegion, answers, told }: Group, dns: ClusterDns): NetworkPolicy[] {

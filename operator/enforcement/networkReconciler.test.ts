@@ -1,12 +1,12 @@
 // A cut that was made for a pod stays while the watch has not told of the pod's label yet, and goes when none came.
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { LABELS, RUNTIME_LABELS } from '../../api/labels.js';
+import { CUT_POLICY, LABELS, RUNTIME_LABELS } from '../../api/labels.js';
 import { aPolicySet, aTrafficRule, NOON, someFacts } from '../../policy/testing/builders.js';
 import { KubeError } from '../../kube/kubeError.js';
 import type { Pod } from '../../kube/kubeObject.js';
 import { TOLD_WITHIN_MS } from '../notices/noticeBook.js';
 import { start } from '../testing/networkStand.js';
-import { CUT_POLICY, LIGHTS_ANNOTATION, MANAGED, type NetworkPolicy } from './networkPolicies.js';
+import { LIGHTS_ANNOTATION, MANAGED, type NetworkPolicy } from './networkPolicies.js';
 
 beforeEach(() => void vi.useFakeTimers({ now: 1_000_000 }));
 afterEach(() => void vi.useRealTimers());

@@ -1,11 +1,11 @@
 // Whose NetworkPolicy opens what a cut closes: they add up, so one that allows anything to a pod that is cut off undoes the cut. Pure.
 import { isDeepStrictEqual } from 'node:util';
 import type { LabelSelector } from '../../api/index.js';
-import { RUNTIME_LABELS } from '../../api/labels.js';
+import { CUT_POLICY, RUNTIME_LABELS } from '../../api/labels.js';
 import { selects } from '../../policy/labelSelector.js';
 import type { Pod } from '../../kube/kubeObject.js';
 import { USUAL_DNS, type ClusterDns } from './clusterDns.js';
-import { CUT_POLICY, cutPolicy, type NetworkPolicy } from './networkPolicies.js';
+import { cutPolicy, type NetworkPolicy } from './networkPolicies.js';
 
 interface Rule {
   ports?: { port?: number | string; endPort?: number }[];

@@ -1,12 +1,12 @@
 // A NetworkReconciler of the namespace `payments`, with an API server and watches that a test can hold back.
 import { isDeepStrictEqual } from 'node:util';
 import { vi } from 'vitest';
-import { RUNTIME_LABELS } from '../../api/labels.js';
+import { CUT_POLICY, RUNTIME_LABELS } from '../../api/labels.js';
 import type { Pod } from '../../kube/kubeObject.js';
 import { aPolicySet } from '../../policy/testing/builders.js';
 import type { AdmissionFacts } from '../../policy/types.js';
 import { NetworkGate } from '../enforcement/networkGate.js';
-import { CUT_POLICY, type NetworkPolicy } from '../enforcement/networkPolicies.js';
+import type { NetworkPolicy } from '../enforcement/networkPolicies.js';
 import { NetworkReconciler, type NetworkSources } from '../enforcement/networkReconciler.js';
 import { RunningPods } from '../enforcement/runningPods.js';
 import { NoticeBook } from '../notices/noticeBook.js';

@@ -12,6 +12,8 @@ export interface AdmissionRequest {
   user: string;
   /** The user's groups as the API server authenticated (or impersonated) them. */
   groups: string[];
+  /** Who asks, whole and by name, to ask the API server for their rights. Never for a receipt. */
+  userInfo: { username?: string; uid?: string; groups?: string[]; extra?: Record<string, string[]> };
   object: KubeObject | null;
   oldObject: KubeObject | null;
   dryRun: boolean;
@@ -121,6 +123,7 @@ export function readReview(body: unknown): AdmissionRequest {
     operation,
     user: textAt(userInfo.username, 'request.userInfo.username', ''),
     groups: textListAt(userInfo.groups, 'request.userInfo.groups'),
+    userInfo,
     object: kubeObject(request.object, 'request.object'),
     oldObject: kubeObject(request.oldObject, 'request.oldObject'),
     dryRun: request.dryRun === true,

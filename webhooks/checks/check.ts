@@ -28,6 +28,8 @@ export interface CheckContext {
   workload(namespace: string, name: string): Promise<AdmissionRequest['object'] | undefined>;
   service(namespace: string, name: string): Promise<AdmissionRequest['object'] | undefined>;
   limitRanges(namespace: string): Promise<LimitRangeLike[]>;
+  /** As the API server's authorizer has it. */
+  mayOpenFlows(who: AdmissionRequest['userInfo'], namespace: string): Promise<boolean>;
   /** Milliseconds since the epoch. */
   now(): number;
   /** User under which the operator writes status. */

@@ -26,5 +26,5 @@ export async function freedNamespaces({ object, name }: AdmissionRequest, contex
 export const warnOfSelected: Warn = async ({ object }, { client, namespaces }) => {
   const { enforcedNamespaceSelector } = withDefaults('EncCluster', (object as unknown as EncCluster).spec);
   const begun = (await namespaces()).filter((one) => !EXEMPT_NAMESPACES.includes(one.name) && enforcingCluster(client.policySet(), one) === null && selects(enforcedNamespaceSelector, one.labels));
-  return begun.length === 0 ? [] : [enforcementBegins(begun.map(({ name }) => name))];
+  return begun.length === 0 ? [] : enforcementBegins(begun.map(({ name }) => name));
 };

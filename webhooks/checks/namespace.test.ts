@@ -67,14 +67,14 @@ it('records an eviction from a namespace with too many labels, by those that enf
 describe('warnOfEnforcement', () => {
   const warned = (request: ReturnType<typeof update>) => warnOfEnforcement(request, testContext());
 
-  it('tells that what runs in a namespace stops', () => expect(warned(update({}, ENFORCED))).toEqual([expect.stringMatching(/already run in namespace shop have no verdict, and are removed now/)]));
+  it('tells that what runs in a namespace stops, and what stays open', () => expect(warned(update({}, ENFORCED))).toEqual([expect.stringMatching(/already run in namespace shop have no verdict, and are removed now/), expect.stringMatching(/^NetworkPolicies that are there already stay/)]));
   it.each([
     ['a new namespace', update(null, ENFORCED)],
     ['one that is enforced already', update(ENFORCED, { ...ENFORCED, team: 'a' })],
   ])('says nothing of %s', (_name, request) => expect(warned(request)).toEqual([]));
   it('tells the same of an EncCluster that selects namespaces anew', async () => {
     const selecting = (enforcedNamespaceSelector: object) => warnOfSelected(resourceRequest('EncCluster', { ...clusterSpec, enforcedNamespaceSelector }), testContext());
-    expect(await selecting({})).toEqual([expect.stringMatching(/already run in namespace free have/)]);
+    expect(await selecting({})).toEqual([expect.stringMatching(/already run in namespace free have/), expect.stringMatching(/^NetworkPolicies /)]);
     expect(await selecting({ matchLabels: ENFORCED })).toEqual([]);
   });
 });

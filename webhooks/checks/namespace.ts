@@ -82,11 +82,13 @@ export const checkNamespace: Check = async (request, context) => {
 
 const MOST_NAMED = 5;
 
-/** Whoever labels a namespace may not know that this stops what runs there, and cannot be undone. */
-export const enforcementBegins = (names: readonly string[]): string =>
-  `any pods that already run in namespace ${names.slice(0, MOST_NAMED).join(', ')}${names.length > MOST_NAMED ? ` and ${names.length - MOST_NAMED} more` : ''} have no verdict, and are removed now; new ones need the labels ${LABELS.dataClassification} and ${LABELS.dataRegion}, or a Workload. Enforcement ends only when the namespace is deleted`;
+/** Whoever labels a namespace may not know that this stops what runs there, and cannot be undone; nor what it leaves open. */
+export const enforcementBegins = (names: readonly string[]): string[] => [
+  `any pods that already run in namespace ${names.slice(0, MOST_NAMED).join(', ')}${names.length > MOST_NAMED ? ` and ${names.length - MOST_NAMED} more` : ''} have no verdict, and are removed now; new ones need the labels ${LABELS.dataClassification} and ${LABELS.dataRegion}, or a Workload. Enforcement ends only when the namespace is deleted`,
+  'NetworkPolicies that are there already stay, and their egress rules open what the traffic light closes: look at them (docs/enforcement.md#who-may-open-flows)',
+];
 
 export const warnOfEnforcement: Warn = ({ name, object, oldObject }, { client }) => {
   const set = client.policySet();
-  return oldObject !== null && stateOf(set, name, oldObject).by === null && stateOf(set, name, object).by !== null ? [enforcementBegins([name])] : [];
+  return oldObject !== null && stateOf(set, name, oldObject).by === null && stateOf(set, name, object).by !== null ? enforcementBegins([name]) : [];
 };

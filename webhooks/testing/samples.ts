@@ -93,6 +93,7 @@ export function testContext(chain = new ScriptedChain(policySet())): AnswerConte
     workload: () => Promise.resolve(undefined),
     service: () => Promise.resolve(undefined),
     limitRanges: () => Promise.resolve([]),
+    mayOpenFlows: () => Promise.resolve(false),
   };
 }
 
@@ -123,6 +124,7 @@ export function testRequest(changes: Partial<AdmissionRequest> & { resource?: Ad
     operation: 'CREATE',
     user: 'alice',
     groups: [],
+    userInfo: { username: changes.user ?? 'alice' },
     object: testPod(),
     oldObject: null,
     dryRun: false,
