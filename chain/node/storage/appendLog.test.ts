@@ -88,10 +88,10 @@ describe('parseLog', () => {
     }
   });
 
-  it('sees a damaged last record wherever in a sector it begins', () => {
+  it.each([[[]], [['written with it']]])('sees a damaged record wherever in a sector it begins, before %j', (others) => {
     for (let at = 100; at < 100 + SECTOR_BYTES; at++) {
-      const { bytes, end } = withLastWrite(at, ['v'.repeat(200)]);
-      expect(parseLog(bytes.fill('w', end - 1, end)).tail, `at ${at}`).toBe('corrupt');
+      const { bytes } = withLastWrite(at, ['v'.repeat(200), ...others]);
+      expect(parseLog(bytes.fill('w', at + 100, at + 101)).tail, `at ${at}`).toBe('corrupt');
     }
   });
 

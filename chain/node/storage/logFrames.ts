@@ -59,8 +59,9 @@ const sectorAfter = (at: number): number => at - (at % SECTOR_BYTES) + SECTOR_BY
 
 /** Whether, of the bytes from `at` to `stop`, all that lie in one sector are zeros. */
 function lacksSector(bytes: Buffer, at: number, stop: number): boolean {
-  // The first bytes of a length are zeros anyway. Alone in their sector they tell nothing, if that length leads to the very end.
-  const startsWell = sectorAfter(at) - at < LENGTH_BYTES && stop > at + FRAME_HEADER_BYTES && at + FRAME_HEADER_BYTES + bytes.readUInt32BE(at) === stop;
+  // The first bytes of a length are zeros anyway. Alone in their sector they tell nothing, if that length leads to the very end or to a frame.
+  const end = sectorAfter(at) - at < LENGTH_BYTES && stop > at + FRAME_HEADER_BYTES ? at + FRAME_HEADER_BYTES + bytes.readUInt32BE(at) : Infinity;
+  const startsWell = end === stop || (end < stop && frameAt(bytes, end) !== undefined);
   for (let from = startsWell ? sectorAfter(at) : at; from < stop; from = sectorAfter(from)) if (isZeros(bytes.subarray(from, sectorAfter(from)))) return true;
   return false;
 }
