@@ -6,6 +6,8 @@ import { ensureBinaries } from '../build/ensureBinaries.js';
 import { findGo } from '../build/goCommand.js';
 import { ClusterError } from '../clusterError.js';
 import { readClusterConfig } from '../config.js';
+import { ensureImages } from '../images/ensureImages.js';
+import { loadImage } from '../images/loadImage.js';
 import { labelRealNode } from '../nodes.js';
 import type { Cluster, ClusterStatus, Probe, Provider, ProviderContext, UpOptions } from '../provider.js';
 import { runCommand, tryCommand } from '../shell/runCommand.js';
@@ -87,6 +89,8 @@ export class KindProvider implements Provider {
       capabilities: { kwok: false, networkPolicy: true },
     };
     writeFileSync(path.join(stateDir, 'cluster.json'), JSON.stringify(cluster, null, 2));
+    // A node image that is built here has them in it.
+    if (published) for (const { file } of await ensureImages(this.context)) await loadImage(cluster, file);
     return cluster;
   }
 
