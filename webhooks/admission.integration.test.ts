@@ -355,7 +355,7 @@ describe('when something is wrong', () => {
       webhooks: { failurePolicy: string; clientConfig: object }[];
     };
     expect(webhooks[1]!.clientConfig).toEqual(webhooks[0]!.clientConfig);
-    expect(webhooks.map(({ failurePolicy }) => failurePolicy)).toEqual(['Fail', 'Fail', 'Fail', 'Fail', 'Ignore', 'Fail', 'Ignore', 'Ignore']);
+    expect(webhooks.map(({ failurePolicy }) => failurePolicy)).toEqual(['Fail', 'Fail', 'Fail', 'Fail', 'Ignore', 'Fail', 'Fail', 'Ignore', 'Ignore']);
     expect((await kubectl(['get', 'mutatingwebhookconfiguration', 'enc-mainnet'])).code).toBe(0);
   });
 
