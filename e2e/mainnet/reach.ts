@@ -44,8 +44,13 @@ export async function probePods({ kubectl }: RunningMainnet): Promise<Record<'op
     };
     const printedBy = async (name: string, manifest: string) => {
       await must(kubectl, ['create', '-f', '-'], manifest);
-      await waitFor(`the ${name} to end`, async () => (await getJson<Pod>(kubectl, ['pod', name, '-n', STRANGERS]))?.status.phase === 'Succeeded');
-      return must(kubectl, ['logs', name, '-n', STRANGERS]);
+      const phase = await waitFor(`the ${name} to end`, async () => {
+        const now = (await getJson<Pod>(kubectl, ['pod', name, '-n', STRANGERS]))?.status.phase;
+        return (now === 'Succeeded' || now === 'Failed') && now;
+      });
+      const printed = await must(kubectl, ['logs', name, '-n', STRANGERS]);
+      if (phase === 'Failed') throw new Error(`the ${name} failed: ${printed}`);
+      return printed;
     };
     const [probed, pinged] = await Promise.all([
       printedBy('probe', strangerPod(STRANGERS, 'probe', ['-e', PROBE, JSON.stringify(targets)])),

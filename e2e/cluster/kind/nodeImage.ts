@@ -7,7 +7,7 @@ import { clusterSources } from '../clusterSources.js';
 import { ClusterError } from '../clusterError.js';
 import { goEnvironment } from '../config.js';
 import { imageArchive } from '../images/dockerArchive.js';
-import { ensureImages } from '../images/ensureImages.js';
+import { ensureImages, type ImageArchive } from '../images/ensureImages.js';
 import { withLibraries } from '../images/hostFiles.js';
 import { STORAGE_CLASS_FILE } from '../services/volumes.js';
 import { exclusively } from '../shell/exclusively.js';
@@ -37,7 +37,8 @@ export async function ensureNodeImage(context: BuildContext, { environment }: En
   const source = path.join(clusterSources, 'kind');
   const binaries = await ensureBinaries(NODE_IMAGE_BINARIES, { ...context, assets: undefined });
   const recipe = [...FILES.map((file) => path.join(source, file)), STORAGE_CLASS_FILE].map((file) => readFileSync(file, 'utf8'));
-  const key = contentKey([...recipe, ...NODE_IMAGE_BINARIES.map((name) => binaries[name]!), ...PACKAGES, SUITE, process.arch]);
+  const images = await ensureImages(context);
+  const key = contentKey([...recipe, ...images.map(({ key }) => key), ...NODE_IMAGE_BINARIES.map((name) => binaries[name]!), ...PACKAGES, SUITE, process.arch]);
   const tag = `enc.local/kind-node:${key}`;
   const there = async () => (await tryCommand('docker', ['images', '-q', tag], { environment })).stdout.trim() !== '';
   await exclusively(path.join(context.cacheDir, 'kind-node'), context.log, async () => {
@@ -48,7 +49,7 @@ export async function ensureNodeImage(context: BuildContext, { environment }: En
     const rootfs = await ensureRootFileSystem(context);
     const work = mkdtempSync(path.join(context.cacheDir, 'kind-build-'));
     try {
-      await collect(work, binaries, context);
+      await collect(work, binaries, images);
       await runCommand(path.join(source, 'nodeImage.sh'), [], {
         timeoutMs: BUILT_WITHIN_MS,
         environment: {
@@ -95,7 +96,7 @@ async function kindFiles(): Promise<string> {
 const kubernetesVersion = async (kubeadm: string) => (await runCommand(kubeadm, ['version', '-o', 'short'])).trim();
 
 /** The binaries under one folder and the images, by the names that kubeadm asks for, under another. */
-async function collect(work: string, binaries: Record<string, string>, context: BuildContext): Promise<void> {
+async function collect(work: string, binaries: Record<string, string>, images: readonly ImageArchive[]): Promise<void> {
   for (const folder of ['bin', 'images', 'work']) mkdirSync(path.join(work, folder));
   for (const name of NODE_BINARIES) copyFileSync(binaries[name]!, path.join(work, 'bin', name));
   const version = await kubernetesVersion(binaries['kubeadm']!);
@@ -107,7 +108,7 @@ async function collect(work: string, binaries: Record<string, string>, context: 
     await write(work, reference, program, binaries[program]!, program === 'kube-proxy' ? firewall : []);
   }
   await write(work, 'enc.local/kube-router:1', 'kube-router', binaries['kube-router']!, firewall);
-  for (const { reference, file } of await ensureImages(context)) {
+  for (const { reference, file } of images) {
     copyFileSync(file, path.join(work, 'images', path.basename(file)));
     if (reference.startsWith('enc.local/pause')) await retag(file, SANDBOX, path.join(work, 'images', 'sandbox.tar'));
   }
