@@ -12,8 +12,6 @@ import { quorum } from '../../receipts/quorum.js';
 import { readClusterConfig } from '../cluster/config.js';
 import { restartNodes } from '../cluster/kind/restartNodes.js';
 import { withStory } from '../story/context.js';
-import { agreementIsDeployed, clusterRegisters, policiesBecomeActive } from '../story/facts/foundations.js';
-import { restrictedWorkloadRunsInTheEu } from '../story/facts/placement.js';
 import { runStory } from '../story/story.js';
 import { kubectlAccess } from '../story/kubectlAccess.js';
 import { tell } from '../story/tell.js';
@@ -22,12 +20,12 @@ import { waitFor } from '../stack/waitFor.js';
 import { waitForResource } from '../story/resources.js';
 import { headerAt, heightOf, recordsAt } from './askValidator.js';
 import { NAMESPACE, RELEASE } from './chart.js';
-import { AdmissionLoad, type LoadResult } from './load.js';
 import { preparePartner } from './partner.js';
 import { preparePreviousVersion, type PreviousVersion } from './previousVersion.js';
 import { probePods } from './reach.js';
 import { mixedDuring, runningImages } from './rollout.js';
 import { mainnetStateDir, PRESENT_IMAGE, publishedGenesis, startMainnet, untilFirstBlock, waitForReady, type RunningMainnet } from './runningMainnet.js';
+import { expectFoundations, expectNothingLost, underLoad } from './underLoad.js';
 import { ChangingSet, validatorName } from './validatorSet.js';
 
 const VALIDATORS = 4;
@@ -42,7 +40,7 @@ beforeAll(async () => {
   previous = await preparePreviousVersion(path.join(mainnetStateDir, 'previous'));
   if (previous.commit) console.log(`    the previous version, ${previous.version} (commit ${previous.commit.slice(0, 12)}), compiled in ${seconds(Date.now() - began)}`);
   else console.log('    NOTE: the version before this one is not in this repository\'s history (git fetch --unshallow), or knows no IPv6; the present one under another version stands for it, so that old programs go with new ones is not shown');
-  mainnet = await startMainnet(VALIDATORS, previous);
+  mainnet = await startMainnet(VALIDATORS, { previous });
   console.log(`    helm install to a first certified block, previous version: ${seconds(mainnet.firstBlockMs)}`);
 });
 afterAll(async () => mainnet?.stop());
@@ -64,32 +62,6 @@ const committedNodes = () => recordsAt<NodeRecord>(mainnet.layout.endpoints[0]!,
 async function headerOfRelays(height: number): Promise<object> {
   const url = `http://${RELEASE}-relays:21001/v1/blocks/${height}`;
   return JSON.parse(await must(mainnet.kubectl, ['exec', `${RELEASE}-node-agent-0`, '-n', NAMESPACE, '-c', 'node-agent', '--', '/usr/bin/node', '-e', PRINT_HEADER, url])) as object;
-}
-
-/** What the load was answered while `work` ran. */
-async function underLoad(what: string, work: () => Promise<void>): Promise<LoadResult> {
-  const load = new AdmissionLoad(mainnet);
-  load.start();
-  let result: LoadResult;
-  try {
-    await work();
-  } finally {
-    result = await load.stop();
-    console.log(`    ${what} under load: ${result.answers} answers, ${result.unanswered.length} refused by the API server because nobody could decide, ${result.receipts.length} receipts`);
-    for (const why of result.unanswered.slice(0, 10)) console.log(`      ${why}`);
-  }
-  return result;
-}
-
-/** Every receipt that a refusal named is in the chain, certified, and verifies against the genesis. */
-async function expectNothingLost({ wrong, receipts }: LoadResult): Promise<void> {
-  expect(wrong).toEqual([]);
-  expect(receipts.length).toBeGreaterThan(10);
-  await withStory(mainnet, async (story) => {
-    const lost: string[] = [];
-    for (const id of receipts) await story.certified(id).catch((error: Error) => lost.push(`${id}: ${error.message}`));
-    expect(lost).toEqual([]);
-  });
 }
 
 const restarts = async () => {
@@ -133,14 +105,12 @@ describe('a mainnet that helm installed', () => {
   });
 
   it('is upgraded from the previous version, one by one under load, old programs beside new ones: no answer is wrong, no acknowledged receipt is lost, and the relays follow', async () => {
-    await withStory(mainnet, async (story) => {
-      for (const fact of [clusterRegisters, policiesBecomeActive, agreementIsDeployed, restrictedWorkloadRunsInTheEu]) expect(await fact(story)).toMatchObject({ holds: true });
-    });
+    await expectFoundations(mainnet);
     expect(await mainnet.chart.installed()).toBe(`mainnet-${previous.version}`);
     const was = await runningImages(mainnet.kubectl);
     const before = Math.max(...(await heights()));
     let mixed = new Set<string>();
-    const result = await underLoad('upgrade', async () => {
+    const result = await underLoad(mainnet, 'upgrade', async () => {
       mixed = await mixedDuring(mainnet.cluster.kubeconfig, () => mainnet.chart.upgrade({ image: PRESENT_IMAGE, ...validators(VALIDATORS) }));
     });
     expect(await mainnet.chart.installed()).not.toBe(`mainnet-${previous.version}`);
@@ -150,7 +120,7 @@ describe('a mainnet that helm installed', () => {
     for (const component of was.keys()) expect([component, is.get(component)?.size]).toEqual([component, 1]);
     console.log(`    two versions ran side by side of: ${[...mixed].sort().join(', ')}`);
     expect([...mixed]).toEqual(expect.arrayContaining(['validator', 'webhooks']));
-    await expectNothingLost(result);
+    await expectNothingLost(mainnet, result);
     expect(Math.min(...(await heights()))).toBeGreaterThan(before);
     const height = await heightOf(mainnet.layout.endpoints[0]!);
     const relayed = await waitFor(`block ${height} from the relays' Service`, () => headerOfRelays(height));
@@ -158,12 +128,12 @@ describe('a mainnet that helm installed', () => {
   });
 
   it('replaces its webhooks under load, and every request is answered', async () => {
-    const result = await underLoad('new webhooks', async () => {
+    const result = await underLoad(mainnet, 'new webhooks', async () => {
       await must(mainnet.kubectl, ['rollout', 'restart', `statefulset/${RELEASE}-webhooks`, '-n', NAMESPACE]);
       await waitForReady(mainnet.kubectl);
     });
     expect(result.unanswered).toEqual([]);
-    await expectNothingLost(result);
+    await expectNothingLost(mainnet, result);
   });
 
   it('passes helm test, which tells what of the story a pod can show, and leaves nothing behind', async () => {
@@ -219,7 +189,7 @@ describe('a mainnet that helm installed', () => {
     const began = Date.now();
     const step = (what: string) => console.log(`    ${seconds(Date.now() - began)}: ${what}`);
     const logs: string[] = [];
-    const result = await underLoad('4 → 7 → 4', async () => {
+    const result = await underLoad(mainnet, '4 → 7 → 4', async () => {
       // No link is opened to who is no member: the new pods wait, and so are not ready.
       await mainnet.chart.upgrade(validators(7), { wait: false });
       expect(await set.inForce()).toEqual(four);
@@ -246,7 +216,7 @@ describe('a mainnet that helm installed', () => {
       step('three pods are gone');
     });
     expect(await set.inForce()).toEqual(four);
-    await expectNothingLost(result);
+    await expectNothingLost(mainnet, result);
     const pods = await must(mainnet.kubectl, ['get', 'pods', '-n', NAMESPACE, '-l', 'app.kubernetes.io/component=validator', '-o', 'name']);
     expect(pods.trim().split('\n').sort()).toEqual(four.map((name) => `pod/${name}`));
     // Not sooner: the later cases need a set of four.

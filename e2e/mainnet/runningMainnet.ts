@@ -39,8 +39,15 @@ interface NodeObject {
 
 export const mainnetStateDir = path.join(checkout, '.enc', 'mainnet-e2e');
 
-/** `E2E_KEEP=1` leaves the cluster up. With `previous`, installs its chart and programs; images of both versions are on the nodes. */
-export async function startMainnet(validators: number, previous?: PreviousVersion): Promise<RunningMainnet> {
+export interface MainnetOptions {
+  /** Its chart and programs are installed; images of both versions are on the nodes. */
+  previous?: PreviousVersion;
+  /** Called when the namespace is there. Resolves with values that take the place of those of the same top key. */
+  beforeInstall?: (cluster: Cluster, kubectl: Kubectl) => Promise<Record<string, unknown>>;
+}
+
+/** `E2E_KEEP=1` leaves the cluster up. */
+export async function startMainnet(validators: number, { previous, beforeInstall }: MainnetOptions = {}): Promise<RunningMainnet> {
   const stateDir = mainnetStateDir;
   const layout = layoutOf({ stateDir, validators, portOffset: PORT_OFFSET });
   const log = (line: string) => console.log(`    ${line}`);
@@ -60,11 +67,11 @@ export async function startMainnet(validators: number, previous?: PreviousVersio
     if (previous) await loadProgram(cluster, image, previous.root);
     const installed = await Chart.open(cluster, stateDir);
     await makeNamespace(kubectl);
-    const values = { ...(await valuesFor(kubectl, cluster, layout)), validators: { replicas: validators }, image };
+    const values = { ...(await valuesFor(kubectl, cluster, layout)), validators: { replicas: validators }, image, ...(await beforeInstall?.(cluster, kubectl)) };
     forwards = new PortForwards(cluster, layout.endpoints);
     const mainnet = { layout, cluster, kubectl, chart: installed, stop };
     const firstBlockMs = await untilFirstBlock(mainnet, () => installed.install(values, previous?.chart));
-    await waitForBelievedWebhooks(kubectl);
+    if (previous) await waitForBelievedWebhooks(kubectl);
     return { ...mainnet, firstBlockMs };
   } catch (error) {
     // What went wrong first is what is told.
