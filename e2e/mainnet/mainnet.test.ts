@@ -345,6 +345,18 @@ describe('a mainnet that helm installed', () => {
     await expectHelmTest(/16 of 17 facts hold, 0 do not, 1 could not/);
   });
 
+  it('leaves a node without placed pods in its region when it is labelled with another, and says at the node what to do', async () => {
+    const { name } = await waitFor('a node without placed pods', async () => (await committedNodes()).find(({ allocated }) => allocated.pods === 0));
+    const label = (region: string) => must(mainnet.kubectl, ['label', 'node', name, `${PLACE_LABELS.region}=${region}`, '--overwrite']);
+    const record = async () => (await committedNodes()).find((node) => node.name === name)!;
+    await label('US');
+    await waitFor('the refusal of its offer', async () => (await must(mainnet.kubectl, ['events', '--for', `node/${name}`])).includes('committed in EU, which its label does not change'));
+    await waitFor('the node to be taken out', async () => !(await record()).ready);
+    expect((await record()).region).toBe('EU');
+    await label('EU');
+    await waitFor('the node to be back', async () => (await record()).ready);
+  });
+
   it('is upgraded by that Helm too, which returns when the last validator is replaced', async () => {
     await mainnet.chart.upgrade({ podAnnotations: { 'example.org/upgraded': 'yes' } });
     const pods = (await getJson<{ items: KubeObject[] }>(mainnet.kubectl, ['pods', '-n', NAMESPACE, '-l', 'enc.metanode.io/member=true']))!.items;

@@ -80,10 +80,10 @@ describe("a node's own agent and who holds the account", () => {
   const committed = () => ledger.record<NodeRecord>(stateKeys.node('eu-7'));
   const offerThat = (commitment: NodeCommitment) => kube.offers.set('eu-7', offerOf('enc-nodes', node(inEu), commitment));
 
-  const agentOf = (holder: string) => {
+  const agentOf = (holder: string, places = named) => {
     const client = new MemoryChain(ledger, 'node-operator');
     const chain = new ChainWriter(client, createMetrics());
-    commitments = offeredCommitments({ client, offer: (name) => kube.offers.get(name), named, challenge: (name) => challengeOffer(chain, kube.api, { name, namespace: 'enc-nodes' }), now: () => now });
+    commitments = offeredCommitments({ client, offer: (name) => kube.offers.get(name), named: places, challenge: (name) => challengeOffer(chain, kube.api, { name, namespace: 'enc-nodes' }), now: () => now });
     return new AgentReconciler({ api: kube.api, client, chain, account: keyOf(holder).publicKey, events: recorder(), node: (name) => nodes.get(name), commitments });
   };
 
@@ -121,6 +121,44 @@ describe("a node's own agent and who holds the account", () => {
     now += 10_000;
     await agent.reconcile('eu-7');
     expect(committed()!.commitment.blsPublicKey).not.toBe(blsPublicKey);
+  });
+
+  describe('where a committed node without pods is labelled with another region', () => {
+    const inUs = node({ [PLACE_LABELS.region]: 'US' });
+    /** Both agents look at the Node as it is then. */
+    async function pass(present: Node, places = named) {
+      nodes.set('eu-7', present);
+      await onNode({ named: places }).reconcile('eu-7');
+      now += 10_000;
+      return agent.reconcile('eu-7');
+    }
+    beforeEach(() => pass(inUs));
+
+    it('leave it in the one that its commitment attests, also after a restart, and go on when the label is put back', async () => {
+      const refusal = { code: 'RegionContradicted', message: expect.stringMatching(/committed in US.*kubectl label node eu-7 \S+region=US --overwrite.*nodeAgent\.nodes/) as string };
+      await expect(pass(node(inEu))).rejects.toMatchObject(refusal);
+      expect([...agent.committed], 'it is not given up for lost').toEqual(['eu-7']);
+      agent = agentOf('node-operator');
+      await expect(pass(node(inEu))).rejects.toMatchObject(refusal);
+      expect(committed()).toMatchObject({ region: 'US' });
+      await pass(node({ [PLACE_LABELS.region]: 'US', [PLACE_LABELS.zone]: 'us-b' }));
+      expect(committed()).toMatchObject({ region: 'US', zone: 'us-b' });
+    });
+
+    it('commit it there if the settings name it so', async () => {
+      const places = new Map<string, NodePlace>([['eu-7', { name: 'eu-7', region: 'EU', zone: '' }]]);
+      agent = agentOf('node-operator', places);
+      await pass(node(inEu), places);
+      expect(committed()).toMatchObject({ region: 'EU' });
+    });
+
+    it('commit another Node of its name there', async () => {
+      const another = { ...node(inEu), metadata: { ...node(inEu).metadata, uid: 'another' } };
+      for (const region of ['US', undefined, 'EU']) {
+        await pass(another);
+        expect(committed()?.region).toBe(region);
+      }
+    });
   });
 
   it('take a node that left the cluster off the ledger, once nothing of it is left there', async () => {

@@ -10,7 +10,7 @@ import type { CommitmentSource } from './agentReconciler.js';
 import { CommitmentRefused } from './commitmentRefused.js';
 import type { NodePlace } from './config.js';
 import { commitmentIn, isOfAnother, NO_CHALLENGE, OFFER_KEY } from './offer.js';
-import { placeOf } from './place.js';
+import { placeOf, whyItStays } from './place.js';
 import { quoteAge } from './quoteAge.js';
 
 /** Of one node, between two commitments: an agent that offers another one all the time does not fill the chain at the account's cost. */
@@ -78,6 +78,8 @@ export function offeredCommitments({ client, offer, named, challenge, now = () =
     const commitment = commitmentIn(offered);
     const fault = commitment ? offerFault(commitment, node, named) : `it holds no ${OFFER_KEY}`;
     if (!commitment || fault !== undefined) throw refused(name, fault!);
+    const stays = whyItStays(commitment, record?.region, named);
+    if (stays !== undefined) throw new CommitmentRefused('RegionContradicted', stays);
     const again = renewal(commitment, record);
     if (isDeepStrictEqual(record?.commitment, commitment) && !again.isDue) return { quiet: 'it is committed so', ...again.look };
     const { wait, apartMs } = pause(name, record);
