@@ -2,7 +2,7 @@
 SHELL := /bin/bash
 .SHELLFLAGS := -euo pipefail -c
 .DEFAULT_GOAL := help
-.PHONY: help up down story resolver test test-unit test-ledger test-integration test-e2e test-image lint verify generate sim model bench bench-consensus bench-consensus-growth bench-restart bench-ledger bench-admission bench-policy bench-scan bench-scheduling bench-receipts bench-faults bench-idle soak clean build image e2e lint-chart audit fuzz
+.PHONY: help up down story resolver test test-unit test-ledger test-integration test-e2e test-image lint verify generate sim model bench bench-consensus bench-consensus-growth bench-restart bench-ledger bench-admission bench-policy bench-scan bench-scheduling bench-receipts bench-faults bench-idle soak clean build image e2e e2e-addons lint-chart audit fuzz
 
 INSTALLED := node_modules/.package-lock.json
 VALIDATORS ?= 4
@@ -56,6 +56,9 @@ test-image: build ## build the image twice, by the Dockerfile and by make image,
 
 e2e: build ## the mainnet on real nodes: kind, the chart, and its cases (CLUSTER=local: on this machine without kind; existing: in your cluster; IP_FAMILY=ipv6 or dual)
 	CLUSTER=$${CLUSTER:-kind} npx vitest run --project mainnet
+
+e2e-addons: build ## the chart on kind with cert-manager and with metrics-server for its autoscaler
+	CLUSTER=kind npx vitest run --project addons
 
 lint-chart: build ## helm lint, the rendered chart against three Kubernetes versions, checkov, tests of the alerts
 	@node dist/scripts/lint-chart.js

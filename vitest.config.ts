@@ -15,7 +15,7 @@ export default defineConfig({
           name: 'unit',
           setupFiles,
           include: everywhere.map((folder) => `${folder}/**/*.test.ts`),
-          exclude: ['**/*.integration.test.ts', 'e2e/cases/**', 'e2e/image/**', 'e2e/mainnet/**', 'node_modules/**', ...mocking],
+          exclude: ['**/*.integration.test.ts', 'e2e/addons/**', 'e2e/cases/**', 'e2e/image/**', 'e2e/mainnet/**', 'node_modules/**', ...mocking],
           // One process for many files: loading every module anew for each file took longer than the tests.
           isolate: false,
           testTimeout: 20_000,
@@ -43,15 +43,7 @@ export default defineConfig({
         },
       },
       { test: { name: 'image', include: ['e2e/image/**/*.test.ts'], testTimeout: 1_800_000, hookTimeout: 900_000 } },
-      {
-        test: {
-          name: 'mainnet',
-          include: ['e2e/mainnet/**/*.test.ts'],
-          testTimeout: 1_200_000,
-          hookTimeout: 2_400_000,
-          fileParallelism: false,
-        },
-      },
+      ...['mainnet', 'addons'].map((name) => ({ test: { name, include: [`e2e/${name}/**/*.test.ts`], testTimeout: 1_200_000, hookTimeout: 2_400_000, fileParallelism: false } })),
     ],
   },
 });

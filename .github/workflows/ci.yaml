@@ -30,7 +30,7 @@ jobs:
       - run: make soak SECONDS=30
   e2e:
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 80
     steps:
       # All of history: the upgrade is from the version before, compiled out of it.
       - uses: actions/checkout@v4
@@ -41,4 +41,5 @@ jobs:
         with: { go-version: '1.26' }
       # The runner's Docker and kind's published node image; its own CNI enforces NetworkPolicies.
       - run: make e2e
+      - run: make e2e-addons
       - run: sudo --preserve-env env "PATH=$PATH" make test-image BASE=docker.io/library/node:24-bookworm-slim

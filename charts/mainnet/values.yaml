@@ -140,6 +140,8 @@ webhooks:
     # Accounts are made for this many at the ceremony.
     maxReplicas: 3
     targetCPUUtilizationPercentage: 70
+    # The autoscaler's spec.behavior, as { scaleDown: { stabilizationWindowSeconds: 60 } }. Kubernetes waits five minutes before it takes a replica away.
+    behavior: {}
   # Namespaces besides kube-system whose pods may reach into their nodes and never wait for an answer: of a network plugin, storage driver or node
   # exporter that lives in a namespace of its own, as [calico-system]. Whoever may make pods there has the nodes (docs/operations/admission.md).
   hostNamespaces: []

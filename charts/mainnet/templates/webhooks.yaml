@@ -111,6 +111,9 @@ spec:
       resource:
         name: cpu
         target: { type: Utilization, averageUtilization: {{ .Values.webhooks.autoscaling.targetCPUUtilizationPercentage }} }
+  {{- with .Values.webhooks.autoscaling.behavior }}
+  behavior: {{- toYaml . | nindent 4 }}
+  {{- end }}
 {{- end }}
 {{- if $certManager.enabled }}
 {{- $host := printf "%s-webhooks.%s.svc" $name .Release.Namespace }}

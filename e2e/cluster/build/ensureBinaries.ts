@@ -8,8 +8,8 @@ import { exclusively } from '../shell/exclusively.js';
 import { secondsSince } from '../shell/eventually.js';
 import { contentKey } from './contentKey.js';
 import { goBuild, requireGo, type Go } from './goCommand.js';
+import { keepManifests } from './keepManifests.js';
 import { pinnedVersion, toolOf, type Tool } from './tools.js';
-import { keepKwokStages } from '../kwok/keepKwokStages.js';
 
 export type BuildContext = Pick<ProviderContext, 'cacheDir' | 'log'> & { assets?: string };
 
@@ -33,7 +33,8 @@ function recipeOf(tool: Tool, go: Go, cacheDir: string): Recipe {
   const version = pinnedVersion(goMod, tool.module);
   if (!version) throw new ClusterError('build-failed', `tools/${tool.name}/go.mod does not require ${tool.module}`);
   const ldflags = linkFlags(tool, version);
-  const key = contentKey([goMod, readFileSync(path.join(folder, 'go.sum'), 'utf8'), 'CGO_ENABLED=0', ldflags, go.version, go.platform]);
+  const sources = ['go.mod', 'go.sum', 'main.go'].map((file) => path.join(folder, file)).filter((file) => existsSync(file));
+  const key = contentKey([...sources.map((file) => readFileSync(file, 'utf8')), 'CGO_ENABLED=0', ldflags, go.version, go.platform]);
   return { tool, folder, ldflags, into: path.join(cacheDir, 'bin', `${tool.name}-${version}-${key}`) };
 }
 
@@ -47,7 +48,7 @@ async function build(binary: string, { tool, folder, ldflags, into }: Recipe, { 
     const unfinished = path.join(into, `.${binary}.${process.pid}`);
     log(`building ${binary} (${path.basename(into)})`);
     try {
-      if (tool.name === 'kwok') await keepKwokStages(folder, into);
+      await keepManifests(tool, folder, into);
       await goBuild(binary, folder, ['-ldflags', ldflags, '-o', unfinished, tool.binaries[binary]!], log);
       renameSync(unfinished, target);
     } finally {

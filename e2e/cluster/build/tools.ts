@@ -2,7 +2,7 @@
 import { ClusterError } from '../clusterError.js';
 
 export interface Tool {
-  /** Folder under tools/ with the go.mod and go.sum. */
+  /** Folder under tools/ with the go.mod and go.sum, and a main.go where the module has no program. */
   name: string;
   /** The module whose pinned version is the program's version. */
   module: string;
@@ -10,6 +10,8 @@ export interface Tool {
   binaries: Record<string, string>;
   /** Linker settings (`-X`) that tell the program its version. */
   linkVersion(version: string): string[];
+  /** YAML files of the module, without their ending, that are kept beside the binary as one. */
+  manifests?: { under: string; files: string[]; keptAs: string };
 }
 
 const kubernetesCommands = ['kube-apiserver', 'kubectl', 'kube-controller-manager', 'kube-scheduler', 'kubelet', 'kube-proxy'];
@@ -37,6 +39,12 @@ export const tools: readonly Tool[] = [
     module: 'sigs.k8s.io/kwok',
     binaries: { kwok: 'sigs.k8s.io/kwok/cmd/kwok' },
     linkVersion: (version) => [`sigs.k8s.io/kwok/pkg/consts.Version=${version}`],
+    // What a fake node and a fake pod go through.
+    manifests: {
+      under: 'kustomize/stage',
+      files: ['node/fast/node-initialize', 'node/heartbeat-with-lease/node-heartbeat-with-lease', 'pod/fast/pod-ready', 'pod/fast/pod-complete', 'pod/fast/pod-delete'],
+      keptAs: 'stages.yaml',
+    },
   },
   {
     name: 'helm',
@@ -85,6 +93,21 @@ export const tools: readonly Tool[] = [
     module: 'github.com/yannh/kubeconform',
     binaries: { kubeconform: 'github.com/yannh/kubeconform/cmd/kubeconform' },
     linkVersion: (version) => [`main.version=${version}`],
+  },
+  // What the chart can make use of: e2e/addons.
+  {
+    name: 'cert-manager',
+    module: 'github.com/cert-manager/cert-manager',
+    binaries: { 'cert-manager': 'enc.local/tools/cert-manager' },
+    linkVersion: () => [],
+    manifests: { under: 'deploy/crds', files: ['certificates', 'certificaterequests', 'issuers', 'clusterissuers'].map((kind) => `cert-manager.io_${kind}`), keptAs: 'crds.yaml' },
+  },
+  {
+    name: 'metrics-server',
+    module: 'sigs.k8s.io/metrics-server',
+    binaries: { 'metrics-server': 'sigs.k8s.io/metrics-server/cmd/metrics-server' },
+    linkVersion: (version) => [`k8s.io/client-go/pkg/version.gitVersion=${version}`],
+    manifests: { under: 'manifests/base', files: ['rbac', 'deployment', 'service', 'apiservice'], keptAs: 'manifests.yaml' },
   },
 ];
 

@@ -1,7 +1,7 @@
 // The programs of a local cluster's control plane, in the order in which they need one another.
 import path from 'node:path';
 import { stringify } from 'yaml';
-import { kwokStagesFile } from '../kwok/keepKwokStages.js';
+import { manifestsOf } from '../build/keepManifests.js';
 import { kwokArguments } from '../kwok/kwokProgram.js';
 import { NODE_PROGRAMS } from '../node/seats.js';
 import type { Pki } from '../pki/ensurePki.js';
@@ -84,7 +84,7 @@ export function controlPlaneComponents({ layout, ports, pki, binaries, audit }: 
     ),
     ready: () => controllerIsHealthy(ports.scheduler),
   };
-  const stagesFile = kwokStagesFile(binaries.kwok!);
+  const stagesFile = manifestsOf(binaries.kwok!);
   const kwok: Component = {
     program: program('kwok', kwokArguments({ kubeconfig: kubeconfig('kwok'), stagesFile, port: ports.kwok, pki }), [
       kubeconfig('kwok'),
