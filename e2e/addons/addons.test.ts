@@ -13,10 +13,11 @@ import { logged, metricOf, replicas, served } from './webhookReplicas.js';
 
 /** Name of their StatefulSet, autoscaler and Certificate. */
 const WEBHOOKS = `${RELEASE}-webhooks`;
-/** Targets in percent of the cpu that a replica asks for: the load takes more than the first and less than the second. */
-const [EAGER, LAZY] = [10, 100];
+/** Targets in percent of the cpu that a replica asks for: on a fast machine and a slow one, the load takes more than the first and less than the second. */
+const [EAGER, LAZY] = [1, 100];
 const webhooks = ({ target = LAZY, certManager = true } = {}) => ({
   webhooks: {
+    resources: { requests: { cpu: '250m' } },
     autoscaling: { targetCPUUtilizationPercentage: target, behavior: { scaleDown: { stabilizationWindowSeconds: 15 } } },
     tls: { certManager: { enabled: certManager, issuerRef: { name: AUTHORITY, kind: 'Issuer' } } },
   },
