@@ -151,7 +151,7 @@ export const BOUNDS: Bounds = {
   flow: { length: 1, fields: { sourceRegion: textOf(6), destinationRegion: textOf(6), destinationClassification: textOf(12) } },
 };
 
-const NO_POD: PodFacts = {
+export const NO_POD: PodFacts = {
   labels: {}, nodeSelector: {}, pinnedRegions: [], tolerations: [], requiredNodeAffinity: [], cpuMillis: 0, memoryBytes: 0, storageBytes: 0,
   images: [], containers: [], schedulerName: '', serviceAccount: '', hostNamespaces: false, privileged: false, priority: 0,
 };

@@ -163,6 +163,35 @@ describe('contradictingPolicies', () => {
   ])('compares %s with %s and %j', (mine, theirs, more, told) => {
     expect(contradictingPolicies(aPolicySet({ policies: [asking('theirs', theirs, more)] }), asking('mine', mine))).toEqual(told ? [expect.stringMatching(told)] : []);
   });
+  it('names two rules that leave a pod no size', () => {
+    const large = aPolicy('large', { rules: [aRule({ name: 'db', match: { ...shop, classifications: ['Restricted'] }, requirement: { expression: 'pod.cpuMillis >= 8000' } })] });
+    expect(contradictingPolicies(aPolicySet({ policies: [asking('limits', 'pod.cpuMillis <= 4000 && pod.memoryBytes <= 8589934592')] }), large)).toEqual([
+      'no pod meets both rule db and BisoPolicy limits/rule, whatever its pod.cpuMillis: e.g. Process of Restricted data from US (in namespaces with name=shop) can run nowhere',
+    ]);
+  });
+  it.each<[string, string, RegExp | undefined]>([
+    ['pod.cpuMillis <= 4000', 'pod.cpuMillis >= 4000', undefined],
+    ['pod.cpuMillis < 4000', 'pod.cpuMillis >= 4 * 1000', /its pod.cpuMillis: /],
+    ['pod.cpuMillis <= 4000', 'pod.memoryBytes >= 8000', undefined],
+    ['pod.priority < -5', 'pod.priority > 0 || pod.privileged', undefined],
+    ['pod.priority < -5 && !pod.privileged', 'pod.priority > 0 || pod.privileged', /its pod.priority and pod.privileged: /],
+    ['data.classification != "Restricted" || pod.cpuMillis > 100', 'pod.cpuMillis <= 100', /e\.g\. Process of Restricted data /],
+    ['data.classification != "Restricted" && pod.cpuMillis > 100', 'pod.cpuMillis <= 200', undefined],
+    ['node.region == "EU" || pod.cpuMillis > 100', 'pod.cpuMillis <= 100', undefined],
+    ['pod.cpuMillis * 2 > 200', 'pod.cpuMillis <= 100', undefined],
+    ['node.region == "EU" && pod.cpuMillis <= 4000', 'node.region == "US"', /demands EU and .* demands US: /],
+  ])('compares %s with %s', (mine, theirs, told) => {
+    expect(contradictingPolicies(aPolicySet({ policies: [asking('theirs', theirs)] }), asking('mine', mine))).toEqual(told ? [expect.stringMatching(told)] : []);
+  });
+  it('says nothing of limits for other data, or of one that only audits', () => {
+    const limit = (name: string, expression: string, match: object, more = {}) => aPolicy(name, { rules: [aRule({ match, requirement: { expression } })], ...more });
+    const others = [limit('public', 'pod.cpuMillis < 9', { classifications: ['Public'] }), limit('audits', 'pod.cpuMillis < 9', {}, { violationAction: 'audit' })];
+    expect(contradictingPolicies(aPolicySet({ policies: others }), limit('mine', 'pod.cpuMillis > 9', { classifications: ['Internal'] }))).toEqual([]);
+  });
+  it('finds the one limit that contradicts among 500 that do not', () => {
+    const many = Array.from({ length: 500 }, (_, index) => asking(`p${index}`, `pod.cpuMillis <= ${5_000 + index}`));
+    expect(contradictingPolicies(aPolicySet({ policies: [...many, asking('z', 'pod.cpuMillis > 4000')] }), asking('mine', 'pod.cpuMillis <= 4000'))).toEqual([expect.stringContaining('BisoPolicy z/rule')]);
+  });
   it('still compares regions when expressions have used up the tries', () => {
     const many = Array.from({ length: 30 }, (_, index) => asking(`p${index}`, 'node.region != "APAC" || data.sourceRegion == data.operationType + data.classification'));
     expect(contradictingPolicies(aPolicySet({ policies: [...many, euOnly] }), us())).toEqual([expect.stringContaining('geographic-data-sovereignty')]);

@@ -4,8 +4,8 @@ import { CLASSIFICATIONS, OPERATION_TYPES, PLACES } from '../api/labels.js';
 import { comparePrecedence } from './compiledPolicySet.js';
 import { disjoint, disjointRegions, disjointSelectors, selectsWithin } from './contradictions.js';
 import { covers } from './covers.js';
-import { compileExpression } from './expression.js';
-import { askingRegion, placesLeft, wholeBudget, type Budget } from './foregone.js';
+import { compileExpression, type CompiledExpression } from './expression.js';
+import { askingRegion, excludingEachOther, ofFewValues, placesLeft, wholeBudget, type Budget, type Data } from './expressionTrials.js';
 import { selectorText } from './labelSelector.js';
 import { anyRegion, coversRegion } from './regions.js';
 import { MINUTES_PER_DAY, minutesOf } from './trafficLight/flowConditions.js';
@@ -177,8 +177,9 @@ export function unmeasuredConditions(set: PolicySet, { spec: { light, conditions
 const apart = (a: BisoRule, b: BisoRule) =>
   (['podSelector', 'namespaceSelector', 'nodeSelector'] as const).some((kind) => disjointSelectors(a.match?.[kind], b.match?.[kind]));
 
+const refusing = ({ spec }: Named<BisoPolicySpec>) => (spec.violationAction === 'audit' ? [] : spec.rules);
 /** Rules that say where data may be, and refuse what is elsewhere. */
-const demanding = ({ spec }: Named<BisoPolicySpec>) => (spec.violationAction === 'audit' ? [] : spec.rules.filter(({ requirement }) => !anyRegion(requirement.regions)));
+const demanding = (policy: Named<BisoPolicySpec>) => refusing(policy).filter(({ requirement }) => !anyRegion(requirement.regions));
 
 /** Whether a rule of the policy could speak of the request, as far as class, regions and operation tell. */
 const policySpeaksOf = ({ spec }: Named<BisoPolicySpec>, { match }: BisoRule, request: Request) =>
@@ -194,6 +195,9 @@ const matchesWithin = ({ match: narrow = {} }: BisoRule, { match: wide = {} }: B
   (['podSelector', 'namespaceSelector', 'nodeSelector'] as const).every((kind) => selectsWithin(narrow[kind], wide[kind])) &&
   (['regulations', 'agreements'] as const).every((kind) => !wide[kind]?.length || narrow[kind]?.every((one) => covers(wide[kind], one)));
 
+const dataOf = ({ classification, source, operation }: Request): Data => ({ classification, sourceRegion: source, operationType: operation });
+const runsNowhere = ({ operation, classification, source }: Request, scope: string) => `${operation} of ${classification} data from ${source}${scope} can run nowhere`;
+
 interface Placing {
   rule: BisoRule;
   asksRegion: boolean;
@@ -203,37 +207,70 @@ interface Placing {
 
 /** Rules that say where pods may run, by regions or by an expression, and refuse what is elsewhere. */
 function placing(policy: Named<BisoPolicySpec>, budget: Budget): Placing[] {
-  return (policy.spec.violationAction === 'audit' ? [] : policy.spec.rules).flatMap((rule) => {
+  return refusing(policy).flatMap((rule) => {
     const asksRegion = askingRegion(rule) !== undefined;
     let places: ReturnType<Placing['places']> | undefined;
-    const find = (left = placesLeft(rule, budget)) =>
-      REQUESTS.map((request) => (policySpeaksOf(policy, rule, request) ? left({ classification: request.classification, sourceRegion: request.source, operationType: request.operation }) : undefined));
+    const find = (left = placesLeft(rule, budget)) => REQUESTS.map((request) => (policySpeaksOf(policy, rule, request) ? left(dataOf(request)) : undefined));
     return asksRegion || !anyRegion(rule.requirement.regions) ? [{ rule, asksRegion, places: () => (places ??= find()) }] : [];
   });
 }
 
 /** A rule that leaves no place forbids such data whatever the other says: that is no contradiction. */
-function contradiction(mine: Placing, theirs: Placing, policy: string): string[] {
+function noCommonPlace(mine: Placing, theirs: Placing, policy: string): string[] {
   if ((!mine.asksRegion && !theirs.asksRegion && !disjointRegions(mine.rule.requirement.regions, theirs.rule.requirement.regions)) || apart(mine.rule, theirs.rule)) return [];
   const [here, there] = [mine.places(), theirs.places()];
   const at = here.findIndex((places, index) => disjoint(places, there[index]));
   if (at < 0) return [];
   const [request, scope] = [REQUESTS[at]!, within(mine.rule.match, theirs.rule.match)];
   // An expression is asked for each node: a pod that is not pinned to a region is admitted, and waits.
-  const example = mine.asksRegion || theirs.asksRegion ? `${request.operation} of ${request.classification} data from ${request.source}${scope} can run nowhere` : `${shown(request)}${scope} is refused`;
+  const example = mine.asksRegion || theirs.asksRegion ? runsNowhere(request, scope) : `${shown(request)}${scope} is refused`;
   return [`rule ${mine.rule.name} demands ${here[at]!.join(', ')} and BisoPolicy ${policy}/${theirs.rule.name} demands ${there[at]!.join(', ')}: e.g. ${example}`];
 }
 
-/** Rules that leave a common request none of the places that this policy's leave it: it could run nowhere. Of its own rules, those of which one lies within the other. */
+interface Limiting {
+  rule: BisoRule;
+  expression: CompiledExpression;
+  /** What it reads of the pod, as `pod.cpuMillis`. */
+  members: string[];
+  /** For each of REQUESTS. */
+  speaksOf(): boolean[];
+}
+
+/** Rules that limit a pod's size, priority or privileges, and refuse what is beyond. */
+function limiting(policy: Named<BisoPolicySpec>): Limiting[] {
+  return refusing(policy).flatMap((rule) => {
+    const expression = ofFewValues(rule.requirement.expression, 'requirement');
+    if (!expression?.needsPod) return [];
+    let spoken: boolean[] | undefined;
+    return [{ rule, expression, members: expression.members().filter((member) => member.startsWith('pod.')), speaksOf: () => (spoken ??= REQUESTS.map((request) => policySpeaksOf(policy, rule, request))) }];
+  });
+}
+
+function noCommonPod(mine: Limiting, theirs: Limiting, policy: string, budget: Budget): string[] {
+  const shared = mine.members.filter((member) => theirs.members.includes(member));
+  if (shared.length === 0 || budget.steps < 0 || apart(mine.rule, theirs.rule)) return [];
+  const [here, there] = [mine.speaksOf(), theirs.speaksOf()];
+  const common = REQUESTS.filter((_, index) => here[index] && there[index]);
+  if (common.length === 0) return [];
+  const excluding = excludingEachOther([mine.expression, theirs.expression], budget);
+  const request = common.find((one) => excluding(dataOf(one)));
+  if (!request) return [];
+  return [`no pod meets both rule ${mine.rule.name} and BisoPolicy ${policy}/${theirs.rule.name}, whatever its ${shared.join(' and ')}: e.g. ${runsNowhere(request, within(mine.rule.match, theirs.rule.match))}`];
+}
+
+/** Rules that leave a common request none of the places, or none of the pods, that this policy's leave it. Of its own rules, those of which one lies within the other. */
 export function contradictingPolicies({ policies }: PolicySet, applied: Named<BisoPolicySpec>): string[] {
-  const budget = wholeBudget();
-  const own = placing(applied, budget);
-  if (own.length === 0) return [];
-  const nested = (a: Placing, b: Placing) => matchesWithin(a.rule, b.rule) || matchesWithin(b.rule, a.rule);
-  return limited([
-    ...own.flatMap((mine, index) => own.slice(index + 1).flatMap((theirs) => (nested(mine, theirs) ? contradiction(mine, theirs, applied.name) : []))),
-    ...policies.filter(({ name }) => name !== applied.name).flatMap((other) => placing(other, budget).flatMap((theirs) => own.flatMap((mine) => contradiction(mine, theirs, other.name)))),
-  ]);
+  function pairwise<T extends { rule: BisoRule }>(rulesOf: (policy: Named<BisoPolicySpec>, budget: Budget) => T[], compare: (mine: T, theirs: T, policy: string, budget: Budget) => string[]): string[] {
+    const budget = wholeBudget();
+    const own = rulesOf(applied, budget);
+    if (own.length === 0) return [];
+    const nested = (a: T, b: T) => matchesWithin(a.rule, b.rule) || matchesWithin(b.rule, a.rule);
+    return [
+      ...own.flatMap((mine, index) => own.slice(index + 1).flatMap((theirs) => (nested(mine, theirs) ? compare(mine, theirs, applied.name, budget) : []))),
+      ...policies.filter(({ name }) => name !== applied.name).flatMap((other) => rulesOf(other, budget).flatMap((theirs) => own.flatMap((mine) => compare(mine, theirs, other.name, budget)))),
+    ];
+  }
+  return limited([...pairwise(placing, noCommonPlace), ...pairwise(limiting, noCommonPod)]);
 }
 
 /** Flows that the TrafficRule permits and the policy refuses for where they go: the first of each of its rules, which is named. */
