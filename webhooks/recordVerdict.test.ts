@@ -26,7 +26,10 @@ function slowChain(bytes: number) {
     while (count < most && (await recordVerdict(testRequest(asked), payload, context).then(Boolean, () => false))) count += 1;
     return count;
   };
-  return { context, submit, flood, block };
+  const [head, began] = [context.client.head(), Date.now()];
+  /** From now on there are blocks, without these verdicts. */
+  const goOn = () => void vi.spyOn(context.client, 'head').mockImplementation(() => ({ ...head, timestamp: head.timestamp + Date.now() - began }));
+  return { context, submit, flood, block, goOn };
 }
 
 describe('recordVerdict', () => {
@@ -62,12 +65,24 @@ describe('recordVerdict', () => {
   });
 
   it('does not wait for ever for what no block takes', async () => {
-    const { flood } = slowChain(40 * 2_560);
+    const { flood, goOn } = slowChain(40 * 2_560);
+    goOn();
     await flood({});
     await vi.advanceTimersByTimeAsync(59_000);
     expect(await flood({})).toBe(0);
     await vi.advanceTimersByTimeAsync(1_000);
     expect(await flood({})).toBe(20);
+  });
+
+  it.each([['has them', 'block', 0], ['goes on without them', 'goOn', 60_000]] as const)('gives no room anew however long a halt lasts, until the chain %s', async (_how, end, ms) => {
+    const chain = slowChain(40 * 2_560);
+    await chain.flood({});
+    await vi.advanceTimersByTimeAsync(3_600_000);
+    expect([await chain.flood({}), await chain.flood({ namespace: 'shop' })]).toEqual([0, 10]);
+    chain[end]();
+    await vi.advanceTimersByTimeAsync(ms);
+    expect(vi.getTimerCount(), 'nothing looks after them any more').toBe(0);
+    expect(await chain.flood({}, 0, 20)).toBe(20);
   });
 
   it('has a pod refused with 429 and no receipt, a dry run answered, and an eviction let through', async () => {

@@ -5,6 +5,7 @@ import type { ChainClient, Submission, VerifiedState } from '../../chain/client/
 import { stateKeys, type Payloads, type SchedulingDecision, type TransactionType, type WorkloadRecord } from '../../chain/types.js';
 import { evaluate } from '../../policy/evaluate.js';
 import type { PolicySet } from '../../policy/types.js';
+import type { BlockHeader } from '../../receipts/types.js';
 
 type Verdict = Payloads['admission.verdict'];
 
@@ -54,7 +55,7 @@ export class ScriptedChain implements ChainClient {
 
   start = async (): Promise<void> => undefined;
   stop = async (): Promise<void> => undefined;
-  head = (): never => this.#unused('head');
+  head = (): BlockHeader => ({ timestamp: 0 }) as BlockHeader;
   policyHead = (): never => this.#unused('policyHead');
   catchUp = (): never => this.#unused('catchUp');
   validatorChanges = (): never => this.#unused('validatorChanges');
