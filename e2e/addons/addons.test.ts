@@ -51,7 +51,6 @@ async function untilReplicas(count: number): Promise<void> {
     return all.length === count && all.every(({ isReady }) => isReady);
   };
   await waitFor(`${count} webhooks`, areThere, { timeoutMs: 300_000, everyMs: 2_000, seen: () => autoscaler });
-  console.log(`    ${autoscaler.trim()}`);
 }
 
 /** Every request meanwhile is answered, and rightly; no receipt is lost, and no replica takes what the others do for tampering. */
