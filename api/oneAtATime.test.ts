@@ -2,7 +2,7 @@ import { EventEmitter, once } from 'node:events';
 import { createServer, type RequestListener } from 'node:http';
 import net, { type AddressInfo } from 'node:net';
 import { PassThrough } from 'node:stream';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { limitServer } from './limitServer.js';
 import { oneAtATime } from './oneAtATime.js';
@@ -105,15 +105,24 @@ describe('a body', () => {
     ['may not hide behind more of them', post(8, 8).replace('transfer', `${'a: b\r\n'.repeat(1_100)}transfer`), 0],
     ['may not wait where none is taken', slow + post(8, 8), 0],
   ])('%s', async (name, sent, answers) => {
-    const listener: RequestListener = (request, response) => void request.resume().once('end', () => setTimeout(() => response.end(), request.url === '/slow' ? 100 : 0));
+    const allSent = Promise.withResolvers<void>();
+    const listener: RequestListener = (request, response) => void request.resume().once('end', () => void allSent.promise.then(() => sleep(request.url === '/slow' ? 100 : 0)).then(() => response.end()));
     const server = createServer(oneAtATime(listener, { takesBodies: !name.includes('none is taken') }));
     limitServer(server, 1);
     onTestFinished(() => void server.close());
     await once(server.listen(0, '127.0.0.1'), 'listening');
-    const socket = net.connect((server.address() as AddressInfo).port, '127.0.0.1');
+    const socket = net.connect((server.address() as AddressInfo).port, '127.0.0.1').setNoDelay();
     let text = '';
-    socket.on('data', (data) => (text += String(data))).on('error', () => undefined).write(sent + last);
-    await new Promise((resolve) => socket.once('close', resolve));
+    socket.on('data', (data) => (text += String(data))).on('error', () => undefined);
+    const closed = new Promise((resolve) => socket.once('close', resolve));
+    await once(server, 'connection');
+    // Each chunk is read before the next is sent: Node.js 26.15 joins those that it reads together.
+    for (const piece of (sent + last).split(/(?<= \r\n)/)) {
+      socket.write(piece);
+      await nextTurn();
+    }
+    allSent.resolve();
+    await closed;
     expect(text.split('HTTP/1.1 200').length - 1).toBe(answers);
   });
 });
