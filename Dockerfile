@@ -2,7 +2,7 @@
 #   docker build --build-arg BASE=… --build-arg SOURCE_DATE_EPOCH=0 --output type=docker,rewrite-timestamp=true -t enc.local/mainnet:1 .
 #   buildah build --build-arg BASE=… --timestamp 0 -t enc.local/mainnet:1 .
 # The base has to have Node.js and glibc; give it by digest to get the same image again.
-ARG BASE=node:24-bookworm-slim
+ARG BASE=node:26-bookworm-slim
 
 FROM ${BASE} AS build
 WORKDIR /src

@@ -51,7 +51,7 @@ test-e2e: build ## the story and its faults, asserted on a whole cluster
 image: build ## make the image of the mainnet programs as an archive: make image OUT=mainnet.tar
 	@node dist/e2e/cluster/main.js image --out $(OUT)
 
-test-image: build ## build the image twice, by the Dockerfile and by make image, and run a validator in it; as root (BASE=docker.io/library/node:24-bookworm-slim where a registry is reachable)
+test-image: build ## build the image twice, by the Dockerfile and by make image, and run a validator in it; as root (BASE=docker.io/library/node:26-bookworm-slim where a registry is reachable)
 	npx vitest run --project image
 
 e2e: build ## the mainnet on real nodes: kind, the chart, and its cases (CLUSTER=local: on this machine without kind; existing: in your cluster; IP_FAMILY=ipv6 or dual)

@@ -24,7 +24,6 @@ export default tseslint.config(
       'no-restricted-syntax': [
         'error',
         { selector: "CallExpression[callee.property.name=/^export(Key)?$/] Literal[value='jwk'], Identifier[name='asymmetricKeyDetails']", message: 'Node 20 can deadlock there on a key that it generated; see crypto/x25519.ts.' },
-        { selector: "MemberExpression[object.name='URL'][property.name='canParse']", message: 'Take api/parseUrl.ts, which says why.' },
       ],
       eqeqeq: 'error',
     },

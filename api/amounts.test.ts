@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { AmountError, formatAmount, parseAmount } from './amounts.js';
 
@@ -19,7 +19,7 @@ describe('parseAmount', () => {
     },
   );
 
-  it('is the inverse of formatAmount', () => {
-    fc.assert(fc.property(fc.integer({ min: 0, max: 999_999_999_999_999 }), (amount) => parseAmount(formatAmount(amount)) === amount));
+  it('is the inverse of formatAmount', async () => {
+    await fc.assert(fc.property(fc.integer({ min: 0, max: 999_999_999_999_999 }), (amount) => parseAmount(formatAmount(amount)) === amount));
   });
 });

@@ -1,5 +1,5 @@
 // Everything comes out once, each flow in its order, and no flow waits for more than a turn of each other.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { FairQueue, type Flow } from './fairQueue.js';
 
@@ -13,9 +13,9 @@ describe('FairQueue', () => {
     expect(queue.shift()).toBeUndefined();
   });
 
-  it('loses nothing, and keeps the order within a flow', () => {
+  it('loses nothing, and keeps the order within a flow', async () => {
     const flows = fc.array(fc.constantFrom('a', 'b'), { maxLength: 2 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.option(flows), { maxLength: 60 }), (steps) => {
         const queue = new FairQueue<{ at: number; flow: Flow }>();
         const pushed = steps.flatMap((flow, at) => (flow ? [{ at, flow }] : []));
@@ -27,8 +27,8 @@ describe('FairQueue', () => {
     );
   });
 
-  it('lets one that comes late wait for one turn of each other flow', () => {
-    fc.assert(
+  it('lets one that comes late wait for one turn of each other flow', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.constantFrom('a', 'b', 'c'), { maxLength: 60 }), fc.nat(10), (names, taken) => {
         const queue = new FairQueue<string>();
         for (const name of names) queue.push(name, [name]);

@@ -1,7 +1,7 @@
 // Whoever takes all of a server's places keeps no other address out.
 import { EventEmitter, once } from 'node:events';
 import net, { type AddressInfo } from 'node:net';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { FairShare } from './fairShare.js';
 import { createHealthServer } from './healthServer.js';
@@ -17,9 +17,9 @@ class Holder extends EventEmitter {
   }
 }
 
-it('never gives more places than there are, and refuses only who has its share', () => {
+it('never gives more places than there are, and refuses only who has its share', async () => {
   const steps = fc.array(fc.record({ address: fc.constantFrom('a', 'a', 'a', 'b', 'c'), closes: fc.option(fc.nat(), { freq: 2 }) }), { maxLength: 80, size: 'max' });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 9 }), steps, (places, all) => {
       const share = new FairShare(places);
       const given: Holder[] = [];

@@ -1,12 +1,12 @@
 // No more at a time than there is room for, whatever becomes of them.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Gate } from './gate.js';
 
 describe('Gate', () => {
   it('runs everything, in order, never more than its room at a time', async () => {
     await fc.assert(
-      fc.asyncProperty(fc.scheduler(), fc.integer({ min: 1, max: 4 }), fc.array(fc.boolean(), { maxLength: 12 }), async (scheduler, room, fails) => {
+      fc.property(fc.scheduler(), fc.integer({ min: 1, max: 4 }), fc.array(fc.boolean(), { maxLength: 12 }), async (scheduler, room, fails) => {
         const gate = new Gate(room);
         const begun: number[] = [];
         let [inside, most] = [0, 0];

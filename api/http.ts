@@ -1,4 +1,4 @@
-// node:http for programs that run for long. An `import` of it reads all its exports, and from Node.js 22 on that loads undici, for WebSocket: 3 MiB of each program.
+// node:http for programs that run for long. An `import` of it reads all its exports, and that loads undici, for WebSocket: 3 MiB of each program.
 import type { ClientRequest } from 'node:http';
 
 export const http = process.getBuiltinModule('node:http');

@@ -1,6 +1,5 @@
 // Where the notice of an obligation `notify` can go: a URL that takes a POST, and no address that only this cluster's own machines can ask.
 import { BlockList, isIP } from 'node:net';
-import { parseUrl } from './parseUrl.js';
 
 /** Of the asker itself, of its link and node (cloud metadata), and of nobody in particular. */
 const FORBIDDEN = new BlockList();
@@ -34,7 +33,7 @@ const CURE = 'name a URL that takes a POST, as https://privacy.example/notices, 
 
 /** Why no notice can be sent there, and the cure. */
 export function recipientFault(to = ''): string | undefined {
-  const url = parseUrl(to);
+  const url = URL.parse(to);
   if (!url) return `is no URL; ${CURE}`;
   const { protocol, hostname, username, password } = url;
   const address = hostname.replace(/^\[(.*)\]$/, '$1');

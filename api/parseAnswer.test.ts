@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { parseAnswer, parseMessage } from './parseAnswer.js';
 
@@ -18,8 +18,8 @@ it('is read with some long member names, and with any number of long values, but
   expect(() => parseAnswer(many(300, `{${long} :0}`))).toThrow('too many member names of more than 16383 characters');
 });
 
-it('counts the values beside texts, wherever these have quotes and backslashes', () => {
-  fc.assert(
+it('counts the values beside texts, wherever these have quotes and backslashes', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.string({ unit: fc.constantFrom(...'"\\,:[{x') }), { minLength: 1 }), (texts) => {
       expect(parseAnswer(JSON.stringify(texts), texts.length)).toEqual(texts);
       expect(() => parseAnswer(JSON.stringify(texts), texts.length - 1)).toThrow('values');

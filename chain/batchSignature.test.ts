@@ -1,5 +1,5 @@
 // Every id of a batch leads to the one root from its own place, and from no other.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { fromHex, toHex } from '../crypto/encoding.js';
 import { sha256Hex } from '../crypto/hash.js';
@@ -22,8 +22,8 @@ describe('a batch', () => {
     }
   });
 
-  it('holds no other id, at no other place, and is of no other size', () => {
-    fc.assert(
+  it('holds no other id, at no other place, and is of no other size', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 2, max: 40 }), fc.nat(), fc.nat(), (count, a, b) => {
         const ids = idsOf(count);
         const { root, places } = makeBatch(ids);
@@ -43,11 +43,11 @@ describe('a batch', () => {
     );
   });
 
-  it('leads where RFC 9162 does from any place, true or not, whatever was asked before', () => {
+  it('leads where RFC 9162 does from any place, true or not, whatever was asked before', async () => {
     // Few hashes, so that what was remembered often fits in part.
     const hash = fc.constantFrom(...idsOf(2));
     const asked = fc.record({ id: hash, index: fc.nat(17), size: fc.integer({ min: 2, max: 17 }), hashes: fc.array(hash, { minLength: 1, maxLength: 5 }) });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(asked, { minLength: 50 }), (all) => {
         for (const { id, index, size, hashes } of all)
           expect(batchRoot(id, { index, size, path: hashes.join('') })).toEqual(rootFromInclusion(leafHash(fromHex(id)), index, size, hashes.map((one) => fromHex(one))));

@@ -12,11 +12,11 @@ setFlagsFromString(`--gc-memory-reducer-start-delay-ms=${REST_MS}`);
 setFlagsFromString('--no-parallel-scavenge');
 setFlagsFromString('--no-concurrent-array-buffer-sweeping');
 
-// A buffer of a few bytes keeps its whole pool in memory, and a peer can choose which are kept. Later releases of Node.js 24 have pools of 64 KiB.
+// A buffer of a few bytes keeps its whole pool in memory, and a peer can choose which are kept. By default a pool has 64 KiB.
 Buffer.poolSize = 8 * 1024;
 
-/** From V8 12 on (Node.js 22), only a collection of last resort gives emptied pages back. Older ones take any options for a minor collection. */
-const MAJOR = parseInt(process.versions.v8) >= 12 ? [{ type: 'major', execution: 'sync', flavor: 'last-resort' }] : [];
+/** Only a collection of last resort gives emptied pages back. */
+const MAJOR = { type: 'major', execution: 'sync', flavor: 'last-resort' };
 
 let gc: ((...options: unknown[]) => void) | undefined;
 let leastOwnBytes = 0;
@@ -44,7 +44,7 @@ function collect(collection: Collection): void {
   if (collection === 'minor') return gc(true);
   // Else most pages stay, half empty.
   setFlagsFromString('--compact-on-every-full-gc');
-  gc(...MAJOR);
+  gc(MAJOR);
   setFlagsFromString('--no-compact-on-every-full-gc');
   // Pages are given back beside the program: the next look tells what stays.
   leastOwnBytes = Infinity;

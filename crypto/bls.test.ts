@@ -1,5 +1,5 @@
 // Both BLS back ends against published vectors, against each other, and on malformed points.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { bls, blsBackend, blsFallbackReason } from './bls.js';
 import { fromHex, toHex, utf8 } from './encoding.js';
@@ -98,8 +98,8 @@ describe.each(backends.map((backend) => ({ name: backend.name, backend })))('$na
   });
 });
 
-it('both back ends give the same bytes and accept the same signatures', () => {
-  fc.assert(
+it('both back ends give the same bytes and accept the same signatures', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ minLength: 32, maxLength: 64 }), fc.uint8Array({ maxLength: 80 }), fc.nat(95), (material, message, position) => {
       const key = noble.keyFromSeed(material);
       const other = noble.keyFromSeed(new Uint8Array([...material, 1]));
@@ -121,8 +121,8 @@ it('both back ends give the same bytes and accept the same signatures', () => {
   );
 });
 
-it('garbage is refused by both, without an exception', () => {
-  fc.assert(
+it('garbage is refused by both, without an exception', async () => {
+  await fc.assert(
     fc.property(fc.oneof(fc.string(), fc.constant(publicKeys[0]!)), fc.uint8Array({ maxLength: 100 }), (key, bytes) => {
       expect(backends.map((backend) => backend.verify(key, utf8('x'), bytes))).toEqual([false, false]);
     }),

@@ -1,10 +1,8 @@
 // Canonical JSON: RFC 8785's order and escapes, and refusal of what has no exact form.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import canonicalizeModule from 'canonicalize';
+import library from 'canonicalize';
 import { canonicalJson, CanonicalJsonError, isCanonicalJson, sha256OfJson } from './canonicalJson.js';
-
-const library = canonicalizeModule as unknown as (value: unknown) => string;
 
 describe('canonicalJson', () => {
   it('sorts by UTF-16 code units as RFC 8785 section 3.2.3 shows', () => {
@@ -50,13 +48,13 @@ describe('canonicalJson', () => {
     expect(() => canonicalJson(value)).toThrow(expect.objectContaining({ name: 'CanonicalJsonError', code, path }));
   });
 
-  it('is what the library writes, whatever the order of members, and is told from what is not canonical', () => {
+  it('is what the library writes, whatever the order of members, and is told from what is not canonical', async () => {
     const names = fc.oneof(fc.string(), fc.constantFrom('a', 'b', '1', '10', '9', '', '__proto__', 'toJSON', 'é'));
     const { tree } = fc.letrec((tie) => ({
       leaf: fc.oneof(fc.string({ unit: 'grapheme' }), fc.maxSafeInteger(), fc.boolean(), fc.constant(null)),
       tree: fc.oneof({ maxDepth: 4 }, tie('leaf'), fc.array(tie('tree'), { maxLength: 4 }), fc.dictionary(names, tie('tree'), { maxKeys: 5, noNullPrototype: true })),
     }));
-    fc.assert(
+    await fc.assert(
       fc.property(tree, (value) => {
         const text = canonicalJson(value);
         expect(text).toBe(library(value));
@@ -76,7 +74,7 @@ describe('canonicalJson', () => {
     expect(() => canonicalJson(deep)).toThrow(/more than 128 levels/);
   });
 
-  it('does not depend on the order of members and survives a round trip', () => {
+  it('does not depend on the order of members and survives a round trip', async () => {
     const leaf = fc.oneof(fc.maxSafeInteger(), fc.string({ unit: 'grapheme' }), fc.boolean(), fc.constant(null));
     const tree = fc.letrec<{ node: unknown }>((tie) => ({
       node: fc.oneof(
@@ -95,7 +93,7 @@ describe('canonicalJson', () => {
           .map(([key, member]) => [key, reversed(member)]),
       );
     };
-    fc.assert(
+    await fc.assert(
       fc.property(tree, (value) => {
         const text = canonicalJson(value);
         expect(canonicalJson(JSON.parse(text))).toBe(text);

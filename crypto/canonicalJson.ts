@@ -1,10 +1,6 @@
 // One byte sequence for one value: JSON canonicalisation (RFC 8785), limited to what ledgers may hold: integers, strings, booleans, null, arrays, plain objects.
-import canonicalizeModule from 'canonicalize';
-import { isWellFormed } from './encoding.js';
+import canonicalize from 'canonicalize';
 import { sha256Hex } from './hash.js';
-
-// The package is CommonJS and its types describe it as a module; this is what it exports at run time.
-const canonicalize = canonicalizeModule as unknown as (value: unknown) => string;
 
 export type CanonicalJsonErrorCode = 'Undefined' | 'NotAnInteger' | 'NotPlain' | 'LoneSurrogate' | 'TooDeep';
 
@@ -31,7 +27,7 @@ export function canonicalJson(value: unknown): string {
   if (order === 'canonical') return JSON.stringify(value);
   if (order === 'unordered') return JSON.stringify(ordered(value));
   check(value, '$', 0);
-  return canonicalize(value);
+  return canonicalize(value)!;
 }
 
 /** Whether `text`, from which `value` was parsed, is its canonical JSON. Throws CanonicalJsonError as canonicalJson does. */
@@ -51,7 +47,7 @@ export function sha256OfJson(value: unknown): string {
 type Order = 'canonical' | 'unordered' | 'other';
 
 function orderOf(value: unknown, depth: number): Order {
-  if (typeof value === 'string') return isWellFormed(value) ? 'canonical' : 'other';
+  if (typeof value === 'string') return value.isWellFormed() ? 'canonical' : 'other';
   if (value === null || typeof value === 'boolean') return 'canonical';
   if (typeof value === 'number') return Number.isSafeInteger(value) ? 'canonical' : 'other';
   if (typeof value !== 'object' || depth >= MAX_DEPTH) return 'other';
@@ -75,7 +71,7 @@ function orderOfObject(value: Record<string, unknown>, depth: number): Order {
   let last = '';
   for (const key of Object.keys(value)) {
     const first = key.charCodeAt(0);
-    if ((first >= 48 && first <= 57) || key === '__proto__' || !isWellFormed(key)) return 'other';
+    if ((first >= 48 && first <= 57) || key === '__proto__' || !key.isWellFormed()) return 'other';
     if (key < last) order = 'unordered';
     last = key;
     const member = value[key];
@@ -112,7 +108,7 @@ function check(value: unknown, path: string, depth: number): void {
 }
 
 function checkString(text: string, path: string): void {
-  if (!isWellFormed(text))
+  if (!text.isWellFormed())
     throw new CanonicalJsonError('LoneSurrogate', path, 'the string has half a surrogate pair, which UTF-8 cannot carry');
 }
 

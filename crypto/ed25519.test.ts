@@ -1,7 +1,7 @@
 // Ed25519 against RFC 8032 and the portable implementation, and on garbage.
 import { ed25519 as portable } from '@noble/curves/ed25519.js';
 import { sha512 } from '@noble/hashes/sha2.js';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ed25519FromSeed, generateEd25519, signEd25519, verifyEd25519, verifyEd25519Async } from './ed25519.js';
 import { fromHex, toHex } from './encoding.js';
@@ -38,8 +38,8 @@ describe('ed25519', () => {
     await expect(verifyEd25519Async(publicKey, fromHex(message), fromHex(signature))).resolves.toBe(true);
   });
 
-  it('agrees with the portable implementation', () => {
-    fc.assert(
+  it('agrees with the portable implementation', async () => {
+    await fc.assert(
       fc.property(bytes(32), fc.uint8Array(), (seed, message) => {
         const pair = ed25519FromSeed(toHex(seed));
         const signature = signEd25519(pair.privateKey, message);
@@ -69,7 +69,7 @@ describe('ed25519', () => {
       expect(verifyEd25519(key, text, sig)).toBe(false);
       await expect(verifyEd25519Async(key, text, sig)).resolves.toBe(false);
     }
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(fc.string(), bytes(32).map(toHex)), fc.uint8Array(), fc.oneof(fc.uint8Array(), bytes(64)), (key, text, sig) => {
         expect(verifyEd25519(key, text, sig)).toBe(false);
       }),

@@ -1,5 +1,5 @@
 // Codecs: exactly one accepted form for each byte string.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { CodecError, concatBytes, equalBytes, fromBase64, fromHex, fromUtf8, isHex, toBase64, toHex, u32be, u64be, utf8 } from './encoding.js';
 
@@ -46,8 +46,8 @@ describe('encoding', () => {
     expect(() => fromBase64(text)).toThrow(expect.objectContaining({ code: 'BadBase64' }));
   });
 
-  it('round trips', () => {
-    fc.assert(
+  it('round trips', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array(), fc.uint8Array(), (a, b) => {
         expect(fromHex(toHex(a))).toEqual(a);
         expect(fromBase64(toBase64(a))).toEqual(a);
@@ -55,7 +55,7 @@ describe('encoding', () => {
         expect(equalBytes(a, b)).toBe(toHex(a) === toHex(b));
       }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.string({ unit: 'binary' }), (text) => {
         expect(fromUtf8(utf8(text))).toBe(text);
       }),

@@ -1,5 +1,5 @@
 // The handshake against published vectors, and against changed, cut, repeated and misplaced messages.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { chacha20poly1305 } from '@noble/ciphers/chacha.js';
 import { fromHex, toHex, utf8 } from './encoding.js';
@@ -108,8 +108,8 @@ describe('createNoise', () => {
     expect(b.done!.remoteStatic).toBe(toHex(X25519Secret.fromHex(initiator.staticKey).publicKey));
   });
 
-  it('breaks when any byte of a message changes, and stays broken', () => {
-    fc.assert(
+  it('breaks when any byte of a message changes, and stays broken', async () => {
+    await fc.assert(
       fc.property(fc.nat(2), fc.nat(500), fc.integer({ min: 1, max: 255 }), (at, position, change) => {
         const [a, b] = ends();
         let failed = 0;

@@ -1,5 +1,5 @@
 // JSON is read, and what is wrong with it is said, as by Node.js 20, whichever version runs this.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { importBuilt, runBuilt } from '../api/testing/runBuilt.js';
 import { parseJson } from './parseJson.js';
@@ -33,9 +33,9 @@ it.each(['x\t', 'x"', 'x\\y', 'x\\"', '\u0001:', '"x'])('takes the name %j for n
   expect(parseJson(text)).toEqual({ b: 1, [name]: 2 });
 });
 
-it('reads whatever stands beside a name with an escape', () => {
+it('reads whatever stands beside a name with an escape', async () => {
   const tricky = fc.string({ unit: fc.constantFrom('\\', '"', ':', ',', '{', ']', '\n', ' ', 'x') });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(fc.jsonValue(), fc.dictionary(tricky, fc.array(tricky))), fc.nat(2), (value, indent) => {
       const text = JSON.stringify([{ '\n': value }, value], null, indent);
       expect(JSON.stringify(parseJson(text), null, indent)).toBe(text);

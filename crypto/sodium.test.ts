@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import type * as Crypto from 'node:crypto';
 import { ED25519_TORSION_SUBGROUP, ed25519 as portable } from '@noble/curves/ed25519.js';
 import { bytesToNumberLE, numberToBytesLE } from '@noble/curves/utils.js';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it, vi } from 'vitest';
 import { concatBytes, fromHex, toHex } from './encoding.js';
 import { sodium } from './sodium.js';
@@ -71,8 +71,8 @@ it('refuses a signature of small order that is another message’s, or whose key
   }
 });
 
-it('signs as OpenSSL does, and refuses a signature with bytes after it', () => {
-  fc.assert(
+it('signs as OpenSSL does, and refuses a signature with bytes after it', async () => {
+  await fc.assert(
     fc.property(bytes(32).map(toHex), anyBytes, (seed, message) => {
       const signature = withIt.signEd25519(seed, message);
       expect(signature).toEqual(without.signEd25519(seed, message));
@@ -81,9 +81,9 @@ it('signs as OpenSSL does, and refuses a signature with bytes after it', () => {
   );
 });
 
-it('seals as OpenSSL does, and opens nothing that was changed', () => {
+it('seals as OpenSSL does, and opens nothing that was changed', async () => {
   const [zeros, empty] = [new Uint8Array(32), new Uint8Array(0)];
-  fc.assert(
+  await fc.assert(
     fc.property(bytes(32), bytes(12), fc.tuple(anyBytes, anyBytes), fc.nat(), (key, nonce, [plaintext, associated], place) => {
       const sealed = withIt.seal(key, nonce, plaintext, associated);
       expect(sealed).toEqual(without.seal(key, nonce, plaintext, associated));

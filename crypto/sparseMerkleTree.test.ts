@@ -1,5 +1,5 @@
 // The tree against a naive model that hashes the definition, and proofs that serve only their own key and value.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { toHex, utf8 } from './encoding.js';
 import { sha256, sha256Packed } from './hash.js';
@@ -29,8 +29,8 @@ function applyToModel(model: Map<string, string>, changes: [string, string | und
 }
 
 describe('SparseMerkleTree', () => {
-  it('has the root of its definition after any batches, whatever their order, and keeps old versions', () => {
-    fc.assert(
+  it('has the root of its definition after any batches, whatever their order, and keeps old versions', async () => {
+    await fc.assert(
       fc.property(fc.array(batch, { maxLength: 6 }), (batches) => {
         let [tree, model] = [SparseMerkleTree.empty, new Map<string, string>()];
         const versions: [SparseMerkleTree, string][] = [];
@@ -77,8 +77,8 @@ describe('SparseMerkleTree', () => {
 });
 
 describe('state proofs', () => {
-  it('prove what is, and nothing else', () => {
-    fc.assert(
+  it('prove what is, and nothing else', async () => {
+    await fc.assert(
       fc.property(batch, key, key, value, (changes, asked, other, wrong) => {
         const tree = SparseMerkleTree.empty.update(changes);
         const present = applyToModel(new Map(), changes).get(asked);
@@ -127,8 +127,8 @@ describe('state proofs', () => {
     expect(verifyStateProof(root, asked, undefined, proof)).toBe(false);
   });
 
-  it('fail when any one byte of them changes', () => {
-    fc.assert(
+  it('fail when any one byte of them changes', async () => {
+    await fc.assert(
       fc.property(fc.nat(good.siblings.length - 1), fc.nat(63), fc.integer({ min: 1, max: 15 }), (index, digit, change) => {
         const siblings = [...good.siblings];
         const changed = (parseInt(siblings[index]![digit]!, 16) ^ change).toString(16);

@@ -1,5 +1,5 @@
 // Parts of any tree fold to its root, each part is what its own records alone give, and no other list passes for it.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { SparseMerkleTree } from './sparseMerkleTree.js';
 import { isSamePart, partOfKey, rootOfParts, type TreePart } from './treeParts.js';
@@ -8,8 +8,8 @@ const entries = fc.uniqueArray(fc.tuple(fc.string(), fc.string()), { selector: (
 const depth = fc.nat(6);
 const partsOf = (tree: SparseMerkleTree, cut: number): TreePart[] => Array.from({ length: 2 ** cut }, (_, i) => tree.part(cut, i));
 
-it('folds to the root of the tree, and each part follows from its records alone', () => {
-  fc.assert(
+it('folds to the root of the tree, and each part follows from its records alone', async () => {
+  await fc.assert(
     fc.property(entries, depth, (records, cut) => {
       const tree = SparseMerkleTree.fromEntries(records);
       const parts = partsOf(tree, cut);
@@ -22,8 +22,8 @@ it('folds to the root of the tree, and each part follows from its records alone'
   );
 });
 
-it('tells a part from that of records changed, left out or added', () => {
-  fc.assert(
+it('tells a part from that of records changed, left out or added', async () => {
+  await fc.assert(
     fc.property(entries, depth, fc.nat(), fc.constantFrom('change', 'drop', 'add'), (records, cut, pick, how) => {
       fc.pre(records.length > 0);
       const [key, value] = records[pick % records.length]!;

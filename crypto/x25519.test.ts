@@ -1,6 +1,6 @@
 // X25519 against RFC 7748, the portable implementation, and points of small order.
 import { x25519 as portable } from '@noble/curves/ed25519.js';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { importBuilt, runBuilt } from '../api/testing/runBuilt.js';
 import { fromHex, toHex } from './encoding.js';
@@ -16,9 +16,9 @@ it('gives the keys and the secret of RFC 7748 section 6.1', () => {
   }
 });
 
-it('agrees with the portable implementation', () => {
+it('agrees with the portable implementation', async () => {
   const key = fc.uint8Array({ minLength: 32, maxLength: 32 });
-  fc.assert(
+  await fc.assert(
     fc.property(key, key, (ours, theirs) => {
       expect(X25519Secret.fromHex(toHex(ours)).publicKey).toEqual(portable.getPublicKey(ours));
       const publicKey = portable.getPublicKey(theirs);

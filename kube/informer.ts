@@ -70,10 +70,8 @@ export class Informer<T extends KubeObject> {
   readonly #large: LargeObjects<T> | undefined;
   #awaitsRoom = false;
   readonly #abort = new AbortController();
-  #tellSynced: () => void = () => undefined;
-  readonly #firstSync = new Promise<void>((resolve) => (this.#tellSynced = resolve));
-  #tellAnswered: () => void = () => undefined;
-  readonly #firstAnswer = new Promise<void>((resolve) => (this.#tellAnswered = resolve));
+  readonly #firstSync = Promise.withResolvers<void>();
+  readonly #firstAnswer = Promise.withResolvers<void>();
   #running: Promise<void> | undefined;
   #resourceVersion = '';
   /** The API server's, when the watch was last begun again. */
@@ -152,12 +150,12 @@ export class Informer<T extends KubeObject> {
   /** Resolves when the first list is there. */
   start(): Promise<void> {
     this.#running ??= this.#run();
-    return this.#firstSync;
+    return this.#firstSync.promise;
   }
   /** Resolves also when the API server refuses the first list, as without the right to it: for who can do without. It is asked for again all the same. */
   startOrDoWithout(): Promise<void> {
     void this.start();
-    return this.#firstAnswer;
+    return this.#firstAnswer.promise;
   }
   /** Whether, within the time, a new watch or list has told what the copy had missed: the one before may have failed, or hang. Call it after start(). */
   async catchUp(withinMs: number): Promise<boolean> {
@@ -214,7 +212,7 @@ export class Informer<T extends KubeObject> {
       this.#failingSince = this.#isUndefined ? undefined : (this.#failingSince ?? performance.now());
       // Somebody has deleted its definition: there are none, and whoever needs other kinds does not wait for it.
       if (this.#isUndefined && !this.#synced) this.#isSynced();
-      if (error instanceof KubeError && !LATER.includes(error.status)) this.#tellAnswered();
+      if (error instanceof KubeError && !LATER.includes(error.status)) this.#firstAnswer.resolve();
       this.logger.warn(`watching ${collection}: ${message}`, { kind, code, failures: failures + 1 });
       return true;
     }
@@ -331,8 +329,8 @@ export class Informer<T extends KubeObject> {
 
   #isSynced(): void {
     this.#synced = true;
-    this.#tellSynced();
-    this.#tellAnswered();
+    this.#firstSync.resolve();
+    this.#firstAnswer.resolve();
   }
 
   async #watch(): Promise<void> {
@@ -353,7 +351,7 @@ export class Informer<T extends KubeObject> {
       this.#counts.watches += 1;
     };
     const interrupted = new AbortController();
-    // Also by stop(). Node.js 20 keeps something of each AbortSignal.any for as long as one of its sources lives.
+    // Also by stop().
     this.#interrupt = () => interrupted.abort();
     try {
       await this.api.watch(this.resource.collection, query, onLine, AbortSignal.any([quiet.signal, interrupted.signal]), onOpen);

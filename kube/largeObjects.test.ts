@@ -1,5 +1,5 @@
 // Whatever is written, large objects take no more than the allowance, and those of one namespace do not keep another from having some.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it, vi } from 'vitest';
 import { Allowance, excessOf, heapBytesOf } from './allowance.js';
 import type { KubeObject } from './kubeObject.js';
@@ -69,7 +69,7 @@ it('tells when a namespace begins and ceases to lack some, and which are due onc
   expect([changed.mock.calls.length, large.lackingIn('a'), large.isDue(second!)]).toEqual([2, undefined, false]);
 });
 
-it('never holds more than the allowance and each namespace’s least, and has all of it again when they are gone', () => {
+it('never holds more than the allowance and each namespace’s least, and has all of it again when they are gone', async () => {
   const step = fc.tuple(fc.constantFrom('a', 'b', 'c'), fc.nat(9), fc.option(fc.nat(3 * MB)));
   const property = fc.property(fc.array(step, { maxLength: 80, size: 'max' }), (steps) => {
     const { put, remove, held, large } = copyWith(8 * MB);
@@ -81,5 +81,5 @@ it('never holds more than the allowance and each namespace’s least, and has al
     for (const key of large.keys()) remove(key);
     expect([put('a', 'last', 4 * MB), put('a', 'beyond', 200 * KB)]).toEqual([true, false]);
   });
-  fc.assert(property, { numRuns: 40 });
+  await fc.assert(property, { numRuns: 40 });
 });

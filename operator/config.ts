@@ -1,6 +1,5 @@
 // The operator's settings: flags only, checked before anything starts; what is wrong is one line and exit code 2.
 import { Command, CommanderError, InvalidArgumentError, Option } from 'commander';
-import { parseUrl } from '../api/parseUrl.js';
 import { loadKeyFile, type AccountKey } from '../chain/client/keyFile.js';
 import type { Genesis } from '../chain/types.js';
 import { SYSTEM_NAMESPACE } from '../api/labels.js';
@@ -45,7 +44,7 @@ export function endpointsOf(text: string): string[] {
     .map((part) => part.trim())
     .filter(Boolean);
   for (const endpoint of endpoints) {
-    if (!/^https?:\/\/[^/\s]+\/?$/.test(endpoint) || !parseUrl(endpoint))
+    if (!/^https?:\/\/[^/\s]+\/?$/.test(endpoint) || !URL.parse(endpoint))
       throw new InvalidArgumentError(`"${endpoint}" is no URL of a validator, as http://127.0.0.1:21001.`);
   }
   if (endpoints.length === 0) throw new InvalidArgumentError('Name at least one validator, as http://127.0.0.1:21001.');

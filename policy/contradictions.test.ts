@@ -1,5 +1,5 @@
 // What is told of selectors from their text is what trying all labels would tell.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { LabelSelector } from '../api/index.js';
 import { disjointSelectors, impossibleSelector } from './contradictions.js';
@@ -11,8 +11,8 @@ const selector = fc.record({ matchLabels: fc.dictionary(key, value, { maxKeys: 1
 const possible = (name: string): Record<string, string>[] => [{}, ...['1', '2', '3', 'other'].map((one) => ({ [name]: one }))];
 const ALL = possible('a').flatMap((a) => possible('b').map((b) => ({ ...a, ...b })));
 
-it('a selector is impossible, and two are disjoint, exactly when no labels satisfy them', () => {
-  fc.assert(fc.property(selector, selector, (one, other) => {
+it('a selector is impossible, and two are disjoint, exactly when no labels satisfy them', async () => {
+  await fc.assert(fc.property(selector, selector, (one, other) => {
     expect(impossibleSelector('s', one).length > 0).toBe(!ALL.some((labels) => selects(one, labels)));
     expect(disjointSelectors(one, other)).toBe(!ALL.some((labels) => selects(one, labels) && selects(other, labels)));
   }), { numRuns: 3_000 });

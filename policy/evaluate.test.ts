@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { evaluate } from './evaluate.js';
 import { aCluster, anAgreement, aPolicy, aPolicySet, aRule, aTrafficRule, euOnly, NOON, someFacts } from './testing/builders.js';
@@ -181,22 +181,22 @@ const arbitraryFacts = fc.record({ sourceRegion: region, destinationRegions: fc.
   .map(({ sourceRegion, destinationRegions, pinned }) => someFacts({ data: { sourceRegion, destinationRegions }, pod: { pinnedRegions: pinned === null ? null : [pinned] } }));
 
 describe.each([1, 2])('properties of verdicts under protocol version %i', (protocol) => {
-  it('do not depend on the order of policies and rules', () => {
-    fc.assert(fc.property(arbitraryRules, arbitraryPolicies, arbitraryFacts, (rules, policies, facts) => {
+  it('do not depend on the order of policies and rules', async () => {
+    await fc.assert(fc.property(arbitraryRules, arbitraryPolicies, arbitraryFacts, (rules, policies, facts) => {
       const there = evaluate(aPolicySet({ protocol, rules, policies }), facts);
       const back = evaluate(aPolicySet({ protocol, rules: rules.toReversed(), policies: policies.toReversed() }), facts);
       expect(back).toEqual(there);
     }));
   });
-  it('never turn from Red to Green by one more Red rule', () => {
-    fc.assert(fc.property(arbitraryRules, arbitraryFacts, fc.integer({ min: 0, max: 4 }), fc.array(region, { maxLength: 2 }), (rules, facts, priority, regions) => {
+  it('never turn from Red to Green by one more Red rule', async () => {
+    await fc.assert(fc.property(arbitraryRules, arbitraryFacts, fc.integer({ min: 0, max: 4 }), fc.array(region, { maxLength: 2 }), (rules, facts, priority, regions) => {
       fc.pre(evaluate(aPolicySet({ protocol, rules }), facts).light === 'Red');
       const more = [...rules, aTrafficRule('zz-more', { light: 'Red', priority, destination: { regions } })];
       expect(evaluate(aPolicySet({ protocol, rules: more }), facts).light).toBe('Red');
     }));
   });
-  it('are the same every time', () => {
-    fc.assert(fc.property(arbitraryRules, arbitraryPolicies, arbitraryFacts, (rules, policies, facts) => {
+  it('are the same every time', async () => {
+    await fc.assert(fc.property(arbitraryRules, arbitraryPolicies, arbitraryFacts, (rules, policies, facts) => {
       expect(evaluate(aPolicySet({ protocol, rules, policies }), structuredClone(facts))).toEqual(evaluate(structuredClone(aPolicySet({ protocol, rules, policies })), facts));
     }));
   });

@@ -1,5 +1,5 @@
 // The estimate of an expression's cost rests on knowing how large each of its parts can be. Here random ones are evaluated, and held to that.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { estimateCost, MAX_EXPRESSION_COST } from './expressionCost.js';
 import { withOwnFunctions } from './expressionFunctions.js';
@@ -27,9 +27,9 @@ function valueOf(run: Run): unknown {
   }
 }
 
-it('no value is larger than its estimate says, on the largest facts', () => {
+it('no value is larger than its estimate says, on the largest facts', async () => {
   const types = fc.constantFrom<Type>('string', 'list<string>', 'list<list<string>>', 'map<string>', 'map<list<string>>', 'list<Container>', 'list<map<string>>');
-  const texts = fc.tuple(types, fc.integer({ min: 1, max: 4 }), fc.infiniteStream(fc.noBias(fc.nat()))).map(([type, depth, numbers]) => randomExpression(type, (count) => (numbers.next().value as number) % count, depth));
+  const texts = fc.tuple(types, fc.integer({ min: 1, max: 4 }), fc.iterator(fc.noBias(fc.nat()), { minLength: Infinity })).map(([type, depth, numbers]) => randomExpression(type, (count) => (numbers.next().value as number) % count, depth));
   let evaluated = 0;
   const holds = (text: string) => {
     const parsed = environments.requirement.parse(text);
@@ -39,6 +39,6 @@ it('no value is larger than its estimate says, on the largest facts', () => {
     if (value !== undefined) evaluated += 1;
     return fits(value, bound);
   };
-  fc.assert(fc.property(texts, holds), { numRuns: RUNS, endOnFailure: true });
+  await fc.assert(fc.property(texts, holds), { numRuns: RUNS, endOnFailure: true });
   expect(evaluated).toBeGreaterThan(RUNS / 2);
 }, 60_000);

@@ -1,5 +1,5 @@
 // The meter stops what the estimate has missed, and nothing that the estimate has paid for.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import { boundsOf } from './costOnFacts.js';
 import { evaluate } from './evaluate.js';
@@ -68,14 +68,14 @@ describe('the meter', () => {
   });
 
   const usual = asked({ pod: { labels: { app: 'web' }, images: ['nginx'], containers: [{ name: 'web', image: 'nginx' }] } });
-  it.each([['the largest', largestInput(), BOUNDS], ['usual', usual, boundsOf([], [usual.facts], [])]])('counts no random expression on %s facts as twice its estimate', (_, input, bounds) => {
+  it.each([['the largest', largestInput(), BOUNDS], ['usual', usual, boundsOf([], [usual.facts], [])]])('counts no random expression on %s facts as twice its estimate', async (_, input, bounds) => {
     const types = fc.constantFrom<Type>('bool', 'bool', 'int', 'string', 'list<string>', 'list<bool>');
-    const texts = fc.tuple(types, fc.integer({ min: 1, max: 4 }), fc.infiniteStream(fc.noBias(fc.nat()))).map(([type, depth, numbers]) => randomExpression(type, (count) => (numbers.next().value as number) % count, depth));
+    const texts = fc.tuple(types, fc.integer({ min: 1, max: 4 }), fc.iterator(fc.noBias(fc.nat()), { minLength: Infinity })).map(([type, depth, numbers]) => randomExpression(type, (count) => (numbers.next().value as number) % count, depth));
     const isPaidFor = (text: string) => {
       const { steps } = estimateCost(parse(text).ast, 'whole', bounds);
       return steps > MAX_EXPRESSION_COST || !isStopped(runOf(text), input, 2 * steps);
     };
-    fc.assert(fc.property(texts, isPaidFor), { numRuns: 5_000, endOnFailure: true });
+    await fc.assert(fc.property(texts, isPaidFor), { numRuns: 5_000, endOnFailure: true });
   }, 60_000);
 });
 

@@ -1,5 +1,5 @@
 // What the values beside the thresholds show, held against all values.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { ALL, excludingEachOther, ofFewValues, onlyAnswer } from './expressionTrials.js';
 import { NO_POD } from './expressionVariables.js';
@@ -18,15 +18,15 @@ const RANGE = Array.from({ length: 23 }, (_, index) => index - 11);
 const PODS = RANGE.flatMap((cpuMillis) => RANGE.map((priority) => ({ ...NO_REQUEST, facts: { ...NO_REQUEST.facts, pod: { ...NO_POD, cpuMillis, priority } } })));
 const plenty = () => ({ steps: Infinity });
 
-it('an expression has one answer at its thresholds exactly if it has one for all pods', () => {
-  fc.assert(fc.property(expression, (one) => {
+it('an expression has one answer at its thresholds exactly if it has one for all pods', async () => {
+  await fc.assert(fc.property(expression, (one) => {
     const all = new Set(PODS.map(one.holds));
     expect(onlyAnswer(one, ALL, plenty()), one.text).toBe(all.size === 1 ? [...all][0] : undefined);
   }));
 });
 
-it('two exclude each other exactly if each has its pods and they share none', () => {
-  fc.assert(fc.property(expression, expression, (a, b) => {
+it('two exclude each other exactly if each has its pods and they share none', async () => {
+  await fc.assert(fc.property(expression, expression, (a, b) => {
     const excluding = PODS.some(a.holds) && PODS.some(b.holds) && !PODS.some((pod) => a.holds(pod) && b.holds(pod));
     expect(excludingEachOther([a, b], plenty())({ classification: 'Public', sourceRegion: 'EU', operationType: 'Store' }), `${a.text}; ${b.text}`).toBe(excluding);
   }));

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import type { LabelSelector } from '../api/index.js';
 import { evaluate } from './evaluate.js';
@@ -39,7 +39,7 @@ describe('the index', () => {
     vi.doMock('./ruleIndex.js', async (original) => ({ ...(await original<object>()), firstNeed: () => null }));
     const scanning = await import('./evaluate.js');
     vi.doUnmock('./ruleIndex.js');
-    fc.assert(
+    await fc.assert(
       fc.property(policies, rules, facts, (ofSet, ofRules, asked) => {
         const set = aPolicySet({ policies: ofSet, rules: ofRules });
         expect(evaluate(set, asked)).toEqual(scanning.evaluate(set, asked));

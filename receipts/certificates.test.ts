@@ -1,5 +1,5 @@
 // Certificates: distinct signers, quorum by percentage, binding to chain, height, block and set.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { buildCertificate, signersOf, verifyCertificate, verifyCertificates, verifySeals } from './certificates.js';
 import { commitSealMessage, partitionSeals, verifyCommitSeal } from './commitSeal.js';
@@ -69,11 +69,11 @@ describe('verifyCertificate', () => {
     expect(verifyCertificate('enc-test', strict.set, block, testCertificate(strict, block, [0, 1, 2, 3]))).toMatchObject({ ok: true });
   });
 
-  it('accepts exactly the subsets that reach the quorum', () => {
+  it('accepts exactly the subsets that reach the quorum', async () => {
     const ten = testValidators(10);
     const block = testHeader(ten.set);
     const everyone = Array.from({ length: 10 }, (_, i) => i);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.subarray(everyone, { minLength: 1 }), (signers) => {
         const made = testCertificate(ten, block, signers);
         expect(signersOf(made, 10)).toEqual(signers);
@@ -116,14 +116,14 @@ describe('commit seals', () => {
     }
   });
 
-  it('are parted into good and bad wherever the bad ones are', () => {
+  it('are parted into good and bad wherever the bad ones are', async () => {
     const seven = testValidators(7);
     const block = testHeader(seven.set);
     const message = commitSealMessage('enc-test', block.height, 0, headerHash(block));
     const everyone = [0, 1, 2, 3, 4, 5, 6];
     const good = testSeals(seven, block, 0, everyone);
     const wrong = testSeals(seven, block, 1, everyone);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.subarray(everyone), fc.constantFrom('wrong', 'short', 'garbage'), (bad, kind) => {
         const replaced = { wrong: (i: number) => wrong[i]!.seal, short: () => 'ab', garbage: () => 'ff'.repeat(96) };
         const seals = good.map((seal, i) => (bad.includes(i) ? { validator: i, seal: replaced[kind](i) } : seal));

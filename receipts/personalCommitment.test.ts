@@ -1,5 +1,5 @@
 // A name is hidden by its salt and bound by it; erasing the salt leaves every proof of the receipt as it was.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { isPersonalName, personalCommitment } from './personalCommitment.js';
 import { testBundles, testFacts } from './testing/testReceipts.js';
@@ -9,8 +9,8 @@ import { verifyReceipt } from './verify/verifyReceipt.js';
 const salt = (byte: number) => Buffer.alloc(32, byte).toString('hex');
 
 describe('personalCommitment', () => {
-  it('is another one for every salt and every name', () => {
-    fc.assert(
+  it('is another one for every salt and every name', async () => {
+    await fc.assert(
       fc.property(fc.string(), fc.string(), fc.integer({ min: 0, max: 255 }), fc.integer({ min: 0, max: 255 }), (a, b, x, y) => {
         const same = a === b && x === y;
         expect(personalCommitment({ name: a, salt: salt(x) }) === personalCommitment({ name: b, salt: salt(y) })).toBe(same);

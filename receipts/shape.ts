@@ -1,5 +1,5 @@
 // Checks untrusted JSON against an exact shape: every member known, present and of its type; errors name the path.
-import { isHex, isWellFormed } from '../crypto/encoding.js';
+import { isHex } from '../crypto/encoding.js';
 
 export class ShapeError extends Error {
   override readonly name = 'ShapeError';
@@ -51,7 +51,7 @@ export function text(min: number, maxBytes: number): Shape<string> {
   // No text has more than three bytes for each of its characters.
   const fits = (value: string): boolean => 3 * value.length <= maxBytes || Buffer.byteLength(value) <= maxBytes;
   return (value, path) => {
-    if (typeof value !== 'string' || value.length < min || !fits(value) || !isWellFormed(value)) {
+    if (typeof value !== 'string' || value.length < min || !fits(value) || !value.isWellFormed()) {
       throw new ShapeError(path, `a string of ${min} to ${maxBytes} bytes`, value);
     }
     return value;

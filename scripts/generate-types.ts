@@ -74,7 +74,6 @@ function expressionOf(schema: Schema): string {
 async function declare(name: string, schema: Schema): Promise<string> {
   const text = await compile({ ...byName(schema), title: name }, name, {
     bannerComment: '',
-    format: false,
     additionalProperties: false,
   });
   return text.trim().replace(/\/\*\*\n *\* (.*)\n *\*\//g, '/** $1 */');

@@ -1,6 +1,5 @@
 // The webhook server's configuration, from its command line; what is wrong is said in one line and ends the program with code 2.
 import { Command, InvalidArgumentError } from 'commander';
-import { parseUrl } from '../api/parseUrl.js';
 import { VERSION } from '../api/version.js';
 import { genesisFile, readable } from '../chain/client/fileFlags.js';
 import type { Genesis } from '../chain/types.js';
@@ -50,12 +49,12 @@ const names = (text: string): string[] =>
     .filter(Boolean);
 function urls(text: string): string[] {
   const list = names(text);
-  for (const url of list) if (!parseUrl(url) || !/^https?:/.test(url)) throw new InvalidArgumentError(`"${url}" is no http URL`);
+  for (const url of list) if (!URL.parse(url) || !/^https?:/.test(url)) throw new InvalidArgumentError(`"${url}" is no http URL`);
   if (list.length === 0) throw new InvalidArgumentError('name at least one validator');
   return list;
 }
 function httpsUrl(text: string): string {
-  if (!parseUrl(text) || !text.startsWith('https:')) throw new InvalidArgumentError('must be an https URL, as https://127.0.0.1:21443');
+  if (!URL.parse(text) || !text.startsWith('https:')) throw new InvalidArgumentError('must be an https URL, as https://127.0.0.1:21443');
   return text.replace(/\/$/, '');
 }
 function serviceReference(text: string): ServiceReference {

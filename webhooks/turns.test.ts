@@ -1,5 +1,5 @@
 // New pods wait for what is decided about already and for what is not bound yet, in their order; nothing else waits, and nobody is forgotten.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { bringsPod, Turns } from './turns.js';
 
@@ -34,7 +34,7 @@ describe('Turns', () => {
   it('keep new pods in order and within the room, let all else through at once, and end', async () => {
     vi.useRealTimers();
     await fc.assert(
-      fc.asyncProperty(fc.scheduler(), fc.integer({ min: 1, max: 3 }), fc.array(fc.record({ isPod: fc.boolean(), fails: fc.boolean() }), { maxLength: 14 }), async (scheduler, atOnce, requests) => {
+      fc.property(fc.scheduler(), fc.integer({ min: 1, max: 3 }), fc.array(fc.record({ isPod: fc.boolean(), fails: fc.boolean() }), { maxLength: 14 }), async (scheduler, atOnce, requests) => {
         const turns = turnsOf({ atOnce, unbound: 1 });
         const begun: number[] = [];
         let inside = 0;

@@ -6,14 +6,16 @@ jobs:
   verify:
     runs-on: ubuntu-24.04
     timeout-minutes: 45
-    # The oldest that is supported for development, the image's, and the newest: validators have to agree on all of them.
-    strategy: { matrix: { node: [20, 24, latest] } }
+    # The image's and the newest: validators have to agree on both.
+    strategy: { matrix: { node: [26, latest] } }
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
         with: { node-version: '${{ matrix.node }}', check-latest: true, cache: npm }
       - uses: actions/setup-go@v5
-        with: { go-version: '1.26' }
+        with: { go-version: '1.27', check-latest: true }
+      # For checkov; the version is that of .python-version.
+      - uses: actions/setup-python@v5
       - run: sudo apt-get update
       - run: make verify lint-chart bench-scan audit
       # A test starts a validator in namespaces of its own.
@@ -25,7 +27,7 @@ jobs:
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
-        with: { node-version: 24, cache: npm }
+        with: { node-version: 26, cache: npm }
       - run: make model sim
       - run: make soak SECONDS=30
   e2e:
@@ -36,10 +38,10 @@ jobs:
       - uses: actions/checkout@v4
         with: { fetch-depth: 0 }
       - uses: actions/setup-node@v4
-        with: { node-version: 24, cache: npm }
+        with: { node-version: 26, cache: npm }
       - uses: actions/setup-go@v5
-        with: { go-version: '1.26' }
+        with: { go-version: '1.27', check-latest: true }
       # The runner's Docker and kind's published node image; its own CNI enforces NetworkPolicies.
       - run: make e2e
       - run: make e2e-addons
-      - run: sudo --preserve-env env "PATH=$PATH" make test-image BASE=docker.io/library/node:24-bookworm-slim
+      - run: sudo --preserve-env env "PATH=$PATH" make test-image BASE=docker.io/library/node:26-bookworm-slim

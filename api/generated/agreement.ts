@@ -28,7 +28,11 @@ export interface AgreementSpec {
   courtId: string;
   /** What follows a violation (agreement 4.3, 9.2). */
   enforcementRules: EnforcementRule[];
-  /** One for each party, over the agreement hash; the agreement stays a draft until all are there. */
+  /**
+   * One for each party, over the agreement hash; the agreement stays a draft until all are there.
+   *
+   * @default []
+   */
   signatures: AgreementSignature[];
 }
 
@@ -59,9 +63,17 @@ export interface AgreementParty {
 export interface AgreementTerms {
   /** What the data is processed for. */
   purpose: string;
-  /** Data classes that may be processed under it. */
+  /**
+   * Data classes that may be processed under it.
+   *
+   * Items: Class of data, from the least to the most sensitive.
+   */
   classifications: Classification[];
-  /** Regions in which the data may be processed. */
+  /**
+   * Regions in which the data may be processed.
+   *
+   * Items: A region of data or of processing; Global matches every region where a policy or rule names it.
+   */
   regions: Region[];
   /** Regulations the parties keep, as GDPR or PCI-DSS. */
   regulations: string[];

@@ -14,11 +14,27 @@ export interface BisoPolicy {
 
 /** Which data the policy is about, and what its rules demand. */
 export interface BisoPolicySpec {
-  /** What the policy is for. */
+  /**
+   * What the policy is for.
+   *
+   * @default ""
+   */
   description: string;
-  /** The policy speaks of data that belongs to one of these regions. */
+  /**
+   * The policy speaks of data that belongs to one of these regions.
+   *
+   * Items: A region of data or of processing; Global matches every region where a policy or rule names it.
+   *
+   * @default ["Global"]
+   */
   regions: Region[];
-  /** The policy speaks of data of one of these classes. */
+  /**
+   * The policy speaks of data of one of these classes.
+   *
+   * Items: Class of data, from the least to the most sensitive.
+   *
+   * @default ["Public","Internal","Confidential","Restricted"]
+   */
   classifications: Classification[];
   /** When the policy is asked (agreement 7.2); every policy is asked at admission and placement, runtime and continuous also later. */
   enforcement: 'pre-scheduling' | 'runtime' | 'continuous';
@@ -50,13 +66,29 @@ export interface BisoMatch {
   namespaceSelector?: LabelSelector;
   /** Selects by labels; empty selects all. */
   nodeSelector?: LabelSelector;
-  /** Matches data of one of these classes. */
+  /**
+   * Matches data of one of these classes.
+   *
+   * Items: Class of data, from the least to the most sensitive.
+   */
   classifications?: Classification[];
-  /** Matches data that belongs to one of these regions. */
+  /**
+   * Matches data that belongs to one of these regions.
+   *
+   * Items: A region of data or of processing; Global matches every region where a policy or rule names it.
+   */
   sourceRegions?: Region[];
-  /** Matches data that is sent to one of these regions, and pods that run there. */
+  /**
+   * Matches data that is sent to one of these regions, and pods that run there.
+   *
+   * Items: A region of data or of processing; Global matches every region where a policy or rule names it.
+   */
   destinationRegions?: Region[];
-  /** Matches data with which one of these is done. */
+  /**
+   * Matches data with which one of these is done.
+   *
+   * Items: What is done with the data.
+   */
   operationTypes?: OperationType[];
   /** Matches data that is under one of these regulations. */
   regulations?: string[];
@@ -65,7 +97,11 @@ export interface BisoMatch {
 }
 
 export interface BisoRequirement {
-  /** Regions that placement and every destination must be in. */
+  /**
+   * Regions that placement and every destination must be in.
+   *
+   * Items: A region of data or of processing; Global matches every region where a policy or rule names it.
+   */
   regions?: Region[];
   /** True when the data must be processed under an Agreement in force that covers it. */
   agreementInForce?: boolean;

@@ -17,15 +17,31 @@ export interface DisputeSpec {
   category: 'Scheduling' | 'Performance' | 'Economic' | 'Security' | 'Governance';
   /** What the ledger carries out when the case is upheld. */
   remedy: 'Compensation' | 'ReverseSlash' | 'RemoveNode' | 'TerminateAgreement' | 'AnnulProposal';
-  /** Account that it is against: its Ed25519 public key, hex; none where it is the network itself (from protocol version 2 on, Compensation from its insurance fund too). */
+  /**
+   * Account that it is against: its Ed25519 public key, hex; none where it is the network itself (from protocol version 2 on, Compensation from its insurance fund too).
+   *
+   * @default ""
+   */
   respondent: string;
-  /** slash/<id>, agreement/<hash>, proposal/<id>, validator/<key> or node/<name>. */
+  /**
+   * slash/<id>, agreement/<hash>, proposal/<id>, validator/<key> or node/<name>.
+   *
+   * @default ""
+   */
   subject: string;
-  /** Claimed. */
+  /**
+   * Claimed.
+   *
+   * @default "0 BPI"
+   */
   amount: string;
   /** What happened and what is asked for. */
   claim: string;
-  /** What the case is opened with; each is checked by every validator. */
+  /**
+   * What the case is opened with; each is checked by every validator.
+   *
+   * @default []
+   */
   evidence: CaseEvidence[];
   /** Account that claims and leaves the deposit: its Ed25519 public key, hex. */
   claimant?: string;
@@ -33,9 +49,17 @@ export interface DisputeSpec {
   serial?: number;
   /** The claimant's, over all of the above (kubectl enc dispute sign); without it this is a draft. */
   signature?: string;
-  /** Evidence that anybody files later, signed. */
+  /**
+   * Evidence that anybody files later, signed.
+   *
+   * @default []
+   */
   filings: SignedFiling[];
-  /** Signed appeals to the next tier, by whoever the decision went against. */
+  /**
+   * Signed appeals to the next tier, by whoever the decision went against.
+   *
+   * @default []
+   */
   appeals: SignedAppeal[];
 }
 

@@ -14,7 +14,11 @@ export interface PolicyException {
 
 /** From what, for whom, why and until when. */
 export interface PolicyExceptionSpec {
-  /** What it is an exception from; nothing else is affected. */
+  /**
+   * What it is an exception from; nothing else is affected.
+   *
+   * @default []
+   */
   targets: ExceptionTarget[];
   /** Instead of targets, in an emergency, all BisoPolicies and TrafficRules but those that an Agreement in force requires; signed by the cluster's approvers, for hours at most. */
   breakGlass?: ExceptionBreakGlass;
@@ -24,7 +28,11 @@ export interface PolicyExceptionSpec {
   reason: string;
   /** First moment at which it does nothing any more, RFC 3339; at most 366 days ahead when it is applied, of a break-glass as many minutes as its EncCluster allows. */
   expiresAt: string;
-  /** Signatures of approvers that each target, or the EncCluster, names (kubectl enc exception sign). */
+  /**
+   * Signatures of approvers that each target, or the EncCluster, names (kubectl enc exception sign).
+   *
+   * @default []
+   */
   approvals: ExceptionApprovalSignature[];
 }
 

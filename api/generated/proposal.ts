@@ -15,7 +15,11 @@ export interface Proposal {
 export interface ProposalSpec {
   /** What it is about. */
   title: string;
-  /** Why. */
+  /**
+   * Why.
+   *
+   * @default ""
+   */
   reason: string;
   /** What it does; exactly one of these. */
   content: ProposalContents;
@@ -25,7 +29,11 @@ export interface ProposalSpec {
   serial?: number;
   /** The proposer's, over title, reason and content (kubectl enc proposal sign); without it this is a draft. */
   signature?: string;
-  /** Signed votes of validators (kubectl enc proposal vote); a later one takes the place of an earlier one until the vote is closed. */
+  /**
+   * Signed votes of validators (kubectl enc proposal vote); a later one takes the place of an earlier one until the vote is closed.
+   *
+   * @default []
+   */
   votes: SignedVote[];
 }
 
@@ -98,6 +106,7 @@ export interface AccountRights {
 
 export interface EmergencyMeasure {
   action: 'HaltPlacement' | 'CordonNode';
+  /** @default "" */
   node: string;
 }
 

@@ -30,7 +30,11 @@ export interface ExceptionApprover {
 export interface ExceptionApproval {
   /** Who may sign, each with a key of their own. */
   approvers: ExceptionApprover[];
-  /** How many of them must sign. */
+  /**
+   * How many of them must sign.
+   *
+   * @default 1
+   */
   required: number;
 }
 

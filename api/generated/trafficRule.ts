@@ -24,19 +24,31 @@ export interface TrafficRule {
 
 /** Which flows the rule is about, and their light. */
 export interface TrafficRuleSpec {
-  /** Rules of higher priority decide first. */
+  /**
+   * Rules of higher priority decide first.
+   *
+   * @default 100
+   */
   priority: number;
   /** One end of a flow; members that are left out match everything. At the destination, classifications are those it is cleared for; a pod's declared flow has its data's own class there. */
   source: FlowEnd;
   /** One end of a flow; members that are left out match everything. At the destination, classifications are those it is cleared for; a pod's declared flow has its data's own class there. */
   destination: FlowEnd;
-  /** Left out, the rule is about every operation type. */
+  /**
+   * Left out, the rule is about every operation type.
+   *
+   * Items: What is done with the data.
+   */
   operationTypes?: OperationType[];
   /** Green allows, Yellow allows with obligations, Red refuses. */
   light: Light;
   /** The rule is about a flow only while all of these hold. What was not measured holds for Red rules and for no others. */
   conditions: TrafficConditions;
-  /** What a Yellow flow is allowed under. */
+  /**
+   * What a Yellow flow is allowed under.
+   *
+   * @default []
+   */
   obligations: TrafficObligation[];
   /** Who may sign a PolicyException from this object; left out, there are no exceptions from it. */
   exceptionApproval?: ExceptionApproval;
@@ -62,9 +74,17 @@ export interface FlowEnd {
   podSelector?: LabelSelector;
   /** Selects by labels; empty selects all. */
   namespaceSelector?: LabelSelector;
-  /** One of these regions. */
+  /**
+   * One of these regions.
+   *
+   * Items: A region of data or of processing; Global matches every region where a policy or rule names it.
+   */
   regions?: Region[];
-  /** At the source, the data's class; at the destination, the highest class that it is cleared for. */
+  /**
+   * At the source, the data's class; at the destination, the highest class that it is cleared for.
+   *
+   * Items: Class of data, from the least to the most sensitive.
+   */
   classifications?: Classification[];
 }
 
@@ -95,7 +115,11 @@ export interface TrafficConditions {
 export interface TrafficObligation {
   /** Only a service mesh enforces rate-limit and second-approval: without one, the network closes the flow. */
   type: 'encrypt' | 'rate-limit' | 'notify' | 'second-approval' | 'expire';
-  /** For encrypt ports (443,8443 when left out); for rate-limit requestsPerSecond or bytesPerSecond; for notify to, the URL that takes the notice; for expire after (as 24h) or at (RFC 3339); for second-approval approvers. */
+  /**
+   * For encrypt ports (443,8443 when left out); for rate-limit requestsPerSecond or bytesPerSecond; for notify to, the URL that takes the notice; for expire after (as 24h) or at (RFC 3339); for second-approval approvers.
+   *
+   * @default {}
+   */
   parameters: {
     [k: string]: string;
   };

@@ -17,7 +17,11 @@ export interface WorkloadSpec {
   clusterRef: string;
   /** What is made of the template; it cannot be changed. */
   kind: 'Deployment' | 'Job';
-  /** Pods of a Deployment, or completions (all in parallel) of a Job. */
+  /**
+   * Pods of a Deployment, or completions (all in parallel) of a Job.
+   *
+   * @default 1
+   */
   replicas: number;
   /** How the pods of a Deployment are replaced when the template changes, as in a Deployment's own spec. */
   strategy?: RolloutStrategy;
@@ -27,13 +31,23 @@ export interface WorkloadSpec {
   dataClassification: Classification;
   /** A region of data or of processing; Global matches every region where a policy or rule names it. */
   dataRegion: Region;
-  /** Regions the data is sent to, besides where it is processed. */
+  /**
+   * Regions the data is sent to, besides where it is processed.
+   *
+   * Items: A region of data or of processing; Global matches every region where a policy or rule names it.
+   *
+   * @default []
+   */
   destinationRegions: Region[];
   /** What is done with the data. */
   operationType: OperationType;
   /** Regulations the data is under. */
   regulatoryContext: RegulatoryContext;
-  /** Names of the Agreements the data is processed under. */
+  /**
+   * Names of the Agreements the data is processed under.
+   *
+   * @default []
+   */
   agreementRefs: string[];
 }
 
@@ -63,7 +77,11 @@ export interface WorkloadStatus {
 export type PodCount = number | string;
 
 export interface RolloutStrategy {
-  /** Recreate ends all old pods before it makes new ones. */
+  /**
+   * Recreate ends all old pods before it makes new ones.
+   *
+   * @default "RollingUpdate"
+   */
   type: 'RollingUpdate' | 'Recreate';
   /** How many pods there may be above replicas, and how many fewer may be available. */
   rollingUpdate?: {
@@ -76,7 +94,7 @@ export interface RolloutStrategy {
 
 export interface PodTemplateMetadata {
   /** Ignored; generators write it, as null. */
-  creationTimestamp?: string;
+  creationTimestamp?: string | null;
   labels?: {
     [k: string]: string;
   };
@@ -109,7 +127,11 @@ export interface PodTemplate {
 }
 
 export interface RegulatoryContext {
-  /** For instance GDPR or PCI-DSS. */
+  /**
+   * For instance GDPR or PCI-DSS.
+   *
+   * @default []
+   */
   regulations: string[];
   /** Ground on which the data is processed (GDPR Art. 6 names these). A note for readers; neither policies nor receipts have it. */
   lawfulBasis?: 'consent' | 'contract' | 'legal-obligation' | 'vital-interests' | 'public-task' | 'legitimate-interests';

@@ -1,5 +1,5 @@
 // The ledger asks for the first error alone, and has put the first of all into receipts before.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { sample } from '../testing/samples.js';
 import { schemaErrors } from './schemaErrors.js';
@@ -7,9 +7,9 @@ import { schemaErrors } from './schemaErrors.js';
 /** Every list and map in it. */
 const holdersIn = (value: unknown): Record<string, unknown>[] => (typeof value === 'object' && value !== null ? [value as Record<string, unknown>, ...Object.values(value).flatMap(holdersIn)] : []);
 
-it.each(['EncCluster', 'Agreement', 'BisoPolicy', 'TrafficRule', 'PolicyException'] as const)('the first error of a %s is the first of all', (kind) => {
+it.each(['EncCluster', 'Agreement', 'BisoPolicy', 'TrafficRule', 'PolicyException'] as const)('the first error of a %s is the first of all', async (kind) => {
   const damage = fc.record({ holder: fc.nat(), member: fc.nat(), by: fc.option(fc.jsonValue({ maxDepth: 2 }), { nil: undefined, freq: 2 }) });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(damage, { minLength: 1, maxLength: 6 }), (damages) => {
       const { spec } = sample(kind);
       const holders = holdersIn(spec);

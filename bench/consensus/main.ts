@@ -25,7 +25,7 @@ for (let run = 1; run <= config.runs; run++) {
       try {
         const figures = await measure(chain, config, size, (text) => console.log(`run ${run}, ${chain.name}: ${text}`));
         const label = `${size} validators`;
-        found[kind].set(label, [...(found[kind].get(label) ?? []), figures]);
+        found[kind].getOrInsert(label, []).push(figures);
       } finally {
         await chain.stop();
       }

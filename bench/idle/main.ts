@@ -26,7 +26,7 @@ async function measure({ kubectl, cluster }: RunningMainnet, when: string, ms: n
   const components = new Map<string, string[]>();
   for (const { name, labels } of items.map(({ metadata }) => metadata)) {
     const component = labels['app.kubernetes.io/component']!;
-    components.set(component, [...(components.get(component) ?? []), name]);
+    components.getOrInsert(component, []).push(name);
   }
   const before = await read();
   await sleep(ms);

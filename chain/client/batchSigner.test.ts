@@ -1,5 +1,5 @@
 // What comes alone is signed at once; under load, what comes close together shares one signature, and each stays a transaction of its own.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { ed25519FromSeed } from '../../crypto/ed25519.js';
 import { LedgerError } from '../ledger/ledgerError.js';
@@ -57,7 +57,7 @@ describe('BatchSigner', () => {
 
   it('leaves every transaction readable by itself, however they come', async () => {
     await fc.assert(
-      fc.asyncProperty(fc.array(fc.nat(80), { minLength: 1, maxLength: 70 }), fc.nat(60), async (gaps, underWay) => {
+      fc.property(fc.array(fc.nat(80), { minLength: 1, maxLength: 70 }), fc.nat(60), async (gaps, underWay) => {
         const signer = new BatchSigner(key.privateKey, { mostMs: 40, underWay: () => underWay });
         const built = [];
         for (const [index, gap] of gaps.entries()) {

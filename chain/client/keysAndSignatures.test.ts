@@ -2,7 +2,7 @@
 import { chmodSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, describe, expect, it } from 'vitest';
 import type { AgreementSpec } from '../../api/index.js';
 import { ed25519FromSeed, generateEd25519 } from '../../crypto/ed25519.js';
@@ -127,9 +127,9 @@ describe('podSpecHash', () => {
     expect(legacyPodSpecHash(given(600))).not.toBe(legacyPodSpecHash(given(60)));
     expect(legacyPodSpecHash(pod)).toBeUndefined();
   });
-  it('does not see the node that a decision gives, and sees everything else of the spec', () => {
+  it('does not see the node that a decision gives, and sees everything else of the spec', async () => {
     expect(podSpecHash({ ...pod, spec: { ...pod.spec, nodeName: 'eu-1' } })).toBe(podSpecHash(pod));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.string({ minLength: 1, unit: 'grapheme' }), (image) => {
         const same = podSpecHash({ ...pod, spec: { ...pod.spec, containers: [{ name: 'c', image }] } }) === podSpecHash(pod);
         expect(same).toBe(image === 'i');

@@ -1,5 +1,5 @@
 // Every submission is settled once: by its result, by the height after which it cannot come, or by the client's end.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { PendingResults } from './pendingResults.js';
 import type { FinalisedResult } from './types.js';
@@ -21,7 +21,7 @@ const settled = (promise: Promise<FinalisedResult>) =>
 describe('PendingResults', () => {
   it('settles each expectation by the first block that decides it', async () => {
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(fc.record({ validUntil: fc.integer({ min: 1, max: 12 }), at: fc.option(fc.integer({ min: 1, max: 12 }), { nil: undefined }) }), {
           maxLength: 20,
         }),

@@ -1,5 +1,5 @@
 // A batch of placements under one signature is decided as if each came alone, in its order: feasible, never over-committed, each with its own receipt, whatever becomes of its neighbours (ADR 17).
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { predicateIn } from '../../receipts/predicateIn.js';
 import { nodeCommit, nodeReport, specHashOf, uidOf } from '../ledger/testing/samplePayloads.js';
@@ -41,8 +41,8 @@ const told = (chain: ReadyChain, pods: readonly Asked[]) =>
   });
 
 describe('placements signed together', () => {
-  it('are decided, explained and receipted as one by one', () => {
-    fc.assert(
+  it('are decided, explained and receipted as one by one', async () => {
+    await fc.assert(
       fc.property(nodes, fc.array(asked, { minLength: 1, maxLength: 12 }), (capacities, pods) => {
         const [together, alone] = [prepared(capacities, pods), prepared(capacities, pods)];
         const key = keyOf('operator').privateKey;
@@ -68,8 +68,8 @@ describe('placements signed together', () => {
     );
   });
 
-  it('leave no pod waiting that had its place, when nodes are added', () => {
-    fc.assert(
+  it('leave no pod waiting that had its place, when nodes are added', async () => {
+    await fc.assert(
       fc.property(nodes, fc.integer({ min: 500, max: 6_000 }), fc.integer({ min: 1, max: 10 }), (capacities, more, count) => {
         const pods = Array.from({ length: count }, (): Asked => ({ cpuMillis: 1_000, wrong: 'not at all' }));
         const placed = (with_: readonly number[]) => {

@@ -1,5 +1,5 @@
 // Events come out of the stream the same, however it is cut into pieces.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { SseParser } from './sseParser.js';
 
@@ -12,8 +12,8 @@ const events = [
 ];
 
 describe('SseParser', () => {
-  it('does not care where the stream is cut', () => {
-    fc.assert(
+  it('does not care where the stream is cut', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.nat(stream.length), { maxLength: 30 }), (cuts) => {
         const parser = new SseParser(1_000);
         const places = [0, ...cuts.toSorted((a, b) => a - b), stream.length];

@@ -2,7 +2,6 @@
 import type { Agent, IncomingMessage } from 'node:http';
 import https from 'node:https';
 import { urlToHttpOptions } from 'node:url';
-import { parseUrl } from '../../api/parseUrl.js';
 import { http, refuseUpgrade } from '../../api/http.js';
 import { knownAddresses } from '../../api/knownAddresses.js';
 import { parseAnswer, parseMessage } from '../../api/parseAnswer.js';
@@ -83,14 +82,14 @@ export class Transport {
 
   /** Throws TransportError 'BadEndpoint'. */
   constructor(readonly endpoint: string) {
-    const base = parseUrl(endpoint);
+    const base = URL.parse(endpoint);
     if (!base) throw new TransportError('BadEndpoint', `endpoint "${endpoint}" is no URL; write it as http://127.0.0.1:21001`);
     this.#base = base;
     // It would be in every error that names the endpoint, also in answers to strangers.
     if (this.#base.username + this.#base.password !== '') throw new TransportError('BadEndpoint', `the endpoint at ${this.#base.host} has a user or password in its URL; leave them out`);
     if (!/^https?:$/.test(this.#base.protocol)) throw new TransportError('BadEndpoint', `endpoint "${endpoint}" is neither http nor https`);
     this.#client = this.#base.protocol === 'https:' ? https : http;
-    this.#agent = new this.#client.Agent({ keepAlive: true, maxSockets: MAX_SOCKETS, scheduling: 'lifo', noDelay: true, lookup: knownAddresses.lookup });
+    this.#agent = new this.#client.Agent({ keepAlive: true, maxSockets: MAX_SOCKETS, scheduling: 'lifo', lookup: knownAddresses.lookup });
   }
 
   /** Any status is an answer; what is no JSON, too large or too late is a TransportError. */

@@ -1,7 +1,7 @@
 // No message crashes the core: real ones with any part changed, cut or exchanged, and any JSON, at every stage of a height.
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { changed, FUZZ_TIMEOUT_MS, fuzzing, turns, wild, type Json } from '../testing/fuzz.js';
 import { TestNetwork } from './testing/testNetwork.js';
@@ -28,8 +28,8 @@ it('knows every message that was sent as one', () => {
   );
 });
 
-it('takes real messages with a part changed, without ever throwing or deciding', () => {
-  fc.assert(
+it('takes real messages with a part changed, without ever throwing or deciding', async () => {
+  await fc.assert(
     fc.property(fc.nat(), fc.nat(), fc.nat(7), turns, wild, (...[which, at, peer, where, by]) => {
       const message = changed(messages[which % messages.length]!, where, by);
       const { effects } = step(states[at % states.length]!, { type: 'Message', peer, message });
@@ -39,8 +39,8 @@ it('takes real messages with a part changed, without ever throwing or deciding',
   );
 }, FUZZ_TIMEOUT_MS);
 
-it('takes any JSON', () => {
-  fc.assert(
+it('takes any JSON', async () => {
+  await fc.assert(
     fc.property(wild, fc.nat(7), (message, peer) => {
       for (const state of states) expect(step(state, { type: 'Message', peer, message }).effects).toEqual([]);
     }),

@@ -1,5 +1,5 @@
 // What a core does with messages that are forged, contradictory, malformed or far away: each rule's refusals, and bounded memory.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { MAX_PEERS, WINDOW } from './consensusState.js';
 import { contradict } from './contradict.js';
@@ -408,7 +408,7 @@ describe('memory', () => {
 });
 
 describe('garbage', () => {
-  it('does nothing and throws nothing', () => {
+  it('does nothing and throws nothing', async () => {
     const f = fixture();
     const before = f.net.nodes[0]!.state;
     const mutilated = fc.record(
@@ -429,7 +429,7 @@ describe('garbage', () => {
       },
       { requiredKeys: ['payload'] },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(fc.anything(), mutilated), (message) => {
         expect(f.hear(message)).toEqual([]);
         expect(f.net.nodes[0]!.state).toBe(before);

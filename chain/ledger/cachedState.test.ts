@@ -1,5 +1,5 @@
 // What is remembered from block to block is what the state below says.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import { CachedState } from './cachedState.js';
 import { Overlay, type StateReader } from './state.js';
@@ -12,8 +12,8 @@ const read = (state: StateReader, prefix: string, namespace?: string) =>
   [...state.list(prefix)].map(([, text]) => JSON.parse(text) as { namespace: string }).filter((record) => namespace === undefined || record.namespace === namespace);
 
 describe('CachedState', () => {
-  it('shows what a fresh look at the state shows, after any blocks', () => {
-    fc.assert(
+  it('shows what a fresh look at the state shows, after any blocks', async () => {
+    await fc.assert(
       fc.property(blocks, fc.array(fc.constantFrom(...KEYS)), (history, asked) => {
         const state = new MemoryState();
         const cached = new CachedState(state);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { canonicalJson } from '../../crypto/canonicalJson.js';
 import { sameJson } from '../../api/sameJson.js';
@@ -22,8 +22,8 @@ const at = (json: unknown, path: string) =>
 const text = (json: unknown) => (json === undefined ? undefined : canonicalJson(json));
 
 describe('sameJson and firstDifference', () => {
-  it('agree with canonical JSON, and the path leads to a difference', () => {
-    fc.assert(
+  it('agree with canonical JSON, and the path leads to a difference', async () => {
+    await fc.assert(
       fc.property(value, value, (a, b) => {
         const same = canonicalJson(a) === canonicalJson(b);
         expect(sameJson(a, b)).toBe(same);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { SparseMerkleTree } from '../../crypto/sparseMerkleTree.js';
 import { headerHash } from '../../receipts/headerHash.js';
@@ -141,8 +141,8 @@ function replayed(chain: TestChain): TestChain {
 }
 
 describe('a random history', () => {
-  it('conserves the supply, over-commits no node, decides as its policies say, and replays to the same roots', () => {
-    fc.assert(
+  it('conserves the supply, over-commits no node, decides as its policies say, and replays to the same roots', async () => {
+    await fc.assert(
       fc.property(history, (blocks) => {
         const chain = play(blocks);
         const again = replayed(chain);
@@ -154,9 +154,9 @@ describe('a random history', () => {
     );
   }, 60_000);
 
-  it('comes about everything it is there for', () => {
+  it('comes about everything it is there for', async () => {
     const codes = new Set<string>();
-    for (const blocks of fc.sample(history, { numRuns: 60, seed: 7 })) {
+    for (const blocks of await fc.sample(history, { numRuns: 60, seed: 7 })) {
       for (const { statements } of play(blocks).blocks)
         for (const statement of statements) codes.add(predicateIn(statement).code);
     }

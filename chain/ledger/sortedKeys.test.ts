@@ -1,12 +1,12 @@
 // Sorted keys: the place of one, and many changes at once, against sorting anew.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { lowerBound, SortedKeys, withChanges } from './sortedKeys.js';
 
 const keys = fc.uniqueArray(fc.string({ maxLength: 4 }), { maxLength: 30 });
 
-it('the place of a key is before all that are not below it', () => {
-  fc.assert(
+it('the place of a key is before all that are not below it', async () => {
+  await fc.assert(
     fc.property(keys, fc.string({ maxLength: 4 }), (unsorted, key) => {
       const sorted = [...unsorted].sort();
       expect(lowerBound(sorted, key)).toBe(sorted.filter((other) => other < key).length);
@@ -14,8 +14,8 @@ it('the place of a key is before all that are not below it', () => {
   );
 });
 
-it('what is put in and taken out at once gives what sorting all of it anew gives', () => {
-  fc.assert(
+it('what is put in and taken out at once gives what sorting all of it anew gives', async () => {
+  await fc.assert(
     fc.property(keys, keys, (had, changed) => {
       const removed = new Set(changed.filter((key) => had.includes(key)));
       const added = changed.filter((key) => !had.includes(key));
@@ -24,9 +24,9 @@ it('what is put in and taken out at once gives what sorting all of it anew gives
   );
 });
 
-it('keys in chunks are listed as those of one list, also as they were before a change', () => {
+it('keys in chunks are listed as those of one list, also as they were before a change', async () => {
   const word = fc.string({ unit: fc.constantFrom('a', 'b', 'c'), maxLength: 4 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.uniqueArray(word, { maxLength: 30, size: 'max' })), fc.integer({ min: 1, max: 5 }), word, (changes, chunkSize, prefix) => {
       const versions = [{ sorted: SortedKeys.empty(chunkSize), plain: [] as string[] }];
       for (const changed of changes) {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Overlay } from './state.js';
 import { MemoryState } from './memoryState.js';
@@ -22,8 +22,8 @@ const model = (...layers: [string, number | undefined][][]) => {
 const base = (entries: [string, number | undefined][]) => new MemoryState(model(entries));
 
 describe('Overlay', () => {
-  it('reads as a map with the same changes, in key order, whatever is listed before, between and after', () => {
-    fc.assert(
+  it('reads as a map with the same changes, in key order, whatever is listed before, between and after', async () => {
+    await fc.assert(
       fc.property(
         fc.array(entry),
         fc.array(entry),
@@ -45,8 +45,8 @@ describe('Overlay', () => {
     );
   });
 
-  it('takes over a fork, or forgets it', () => {
-    fc.assert(
+  it('takes over a fork, or forgets it', async () => {
+    await fc.assert(
       fc.property(fc.array(entry), fc.array(entry), fc.array(entry), fc.boolean(), (committed, first, forked, adopted) => {
         const overlay = new Overlay(base(committed));
         applyAll(overlay, first);
@@ -65,8 +65,8 @@ describe('Overlay', () => {
     );
   });
 
-  it('leaves the reader as it was, and its changes bring the reader to the same state', () => {
-    fc.assert(
+  it('leaves the reader as it was, and its changes bring the reader to the same state', async () => {
+    await fc.assert(
       fc.property(fc.array(entry), fc.array(entry), (committed, changes) => {
         const reader = base(committed);
         const before = reader.entries();

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { canonicalJson } from '../../crypto/canonicalJson.js';
 import { keyOfText } from '../../crypto/keyOfText.js';
@@ -118,9 +118,9 @@ describe('parseTransaction', () => {
     }
   });
 
-  it('never throws, whatever it is given', () => {
+  it('never throws, whatever it is given', async () => {
     const good = types.map((type) => signed(type));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom(...good), fc.nat(), fc.string({ maxLength: 4 }), fc.nat(6), (raw, at, text, cut) => {
         const start = at % raw.length;
         const mutated = raw.slice(0, start) + text + raw.slice(start + cut);

@@ -1,5 +1,5 @@
 // No bytes crash or hang a node: everything that reads what others send either reads it or refuses it with its own error. Messages of peers: peerMessages.test.ts.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { createNoise, NoiseError } from '../../crypto/noiseXX.js';
 import { utf8 } from '../../crypto/encoding.js';
@@ -51,9 +51,9 @@ const decoders: [what: string, samples: Uint8Array[], decode: (bytes: Buffer) =>
   ],
 ];
 
-it.each(decoders)('%s', (_, samples, decode, error) => {
+it.each(decoders)('%s', async (_, samples, decode, error) => {
   for (const sample of samples) expect(() => decode(Buffer.from(sample))).not.toThrow();
-  fc.assert(
+  await fc.assert(
     fc.property(damaged(samples), (bytes) => {
       try {
         decode(bytes);
@@ -65,7 +65,7 @@ it.each(decoders)('%s', (_, samples, decode, error) => {
   );
 }, FUZZ_TIMEOUT_MS);
 
-it('transactions of every type', () => {
+it('transactions of every type', async () => {
   const { operator } = network;
   const makers = Object.entries(samplePayloads) as [TransactionType, () => never][];
   const raws = makers.map(([type, payload]) => {
@@ -73,7 +73,7 @@ it('transactions of every type', () => {
     return encodeTransaction(signTransaction(body, operator.privateKey));
   });
   for (const raw of raws) expect(parseTransaction(raw)).not.toBeInstanceOf(LedgerError);
-  fc.assert(
+  await fc.assert(
     fc.property(damaged(raws.map(utf8)), (bytes) => {
       const read = parseTransaction(bytes.toString('utf8'));
       if (!(read instanceof LedgerError)) expect(encodeTransaction(read)).toBe(bytes.toString('utf8'));

@@ -1,5 +1,5 @@
 // The mempool never exceeds its limits, never holds a transaction twice and gives every sender's in order.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Mempool, type Waiting } from './mempool.js';
 
@@ -17,13 +17,13 @@ const entry = (id: string, sender = 'a', bytes = 10, validUntil = 100): Waiting 
 });
 
 describe('Mempool', () => {
-  it('counts right whatever is added, removed and expired', () => {
+  it('counts right whatever is added, removed and expired', async () => {
     const operation = fc.oneof(
       fc.record({ kind: fc.constant('add' as const), id: fc.nat(20), sender: fc.nat(2), bytes: fc.integer({ min: 1, max: 40 }), validUntil: fc.nat(10) }),
       fc.record({ kind: fc.constant('remove' as const), id: fc.nat(20) }),
       fc.record({ kind: fc.constant('expire' as const), height: fc.nat(12) }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(operation, { maxLength: 60 }), (operations) => {
         const pool = new Mempool({ transactions: 8, bytes: 150, perSender: 4 });
         const model = new Map<string, Waiting>();

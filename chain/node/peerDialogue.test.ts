@@ -1,5 +1,5 @@
 // What other validators send is checked before anything is done with it, and answered within a message's size.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import { fromUtf8, utf8 } from '../../crypto/encoding.js';
 import { MAX_MESSAGE_BYTES } from './links/channels.js';
@@ -176,8 +176,8 @@ describe('PeerDialogue', () => {
     expect(heard).toEqual(['failed Error: a bug']);
   });
 
-  it('never throws, whatever the bytes', () => {
+  it('never throws, whatever the bytes', async () => {
     const { dialogue } = start([0]);
-    fc.assert(fc.property(fc.oneof(fc.uint8Array(), fc.json().map(utf8)), (bytes) => void dialogue.received(1, bytes)));
+    await fc.assert(fc.property(fc.oneof(fc.uint8Array(), fc.json().map(utf8)), (bytes) => void dialogue.received(1, bytes)));
   });
 });

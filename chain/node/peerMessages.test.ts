@@ -1,5 +1,5 @@
 // No message of a peer crashes or hangs a validator: real ones of every type, with a value exchanged or bytes damaged, go to the real handlers.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
 import { fromUtf8, toHex, utf8 } from '../../crypto/encoding.js';
 import { checkpointText, validatorCosignature } from '../../receipts/log/cosignedCheckpoint.js';
@@ -154,7 +154,7 @@ it('and with any values and bytes, in any order, among real messages', async () 
   const { all, of } = await firstBlock();
   const message = fc.oneof({ arbitrary: spoilt(all), weight: 4 }, { arbitrary: fc.constantFrom(...all), weight: 1 });
   await fc.assert(
-    fc.asyncProperty(fc.array(message, { minLength: 200, maxLength: 200 }), (messages) => expectToSurvive(messages, of)),
+    fc.property(fc.array(message, { minLength: 200, maxLength: 200 }), (messages) => expectToSurvive(messages, of)),
     { ...fuzzing(4), endOnFailure: true },
   );
 }, FUZZ_TIMEOUT_MS);
@@ -165,7 +165,7 @@ it('and with a receipt that it has asked for, or is asked to verify', async () =
   let challenged = 0;
   const hooks = { rank: () => SELF, now: () => 0, random: () => 0, ask: () => true, challenge: () => ++challenged > 0 } as Partial<LevelMeterHooks> as LevelMeterHooks;
   await fc.assert(
-    fc.asyncProperty(spoilt(of('receipt', 'verify')), async (bytes) => {
+    fc.property(spoilt(of('receipt', 'verify')), async (bytes) => {
       // Anew each time: it takes one answer to a question, and one receipt in a second.
       const meter = new LevelMeter(chain, keys[SELF]!.ed25519, hooks);
       await meter.committed(executed);

@@ -29,8 +29,7 @@ export function runRelay(config: RelayConfig, print: (line: string) => void): Pr
 }
 
 async function run(logger: Logger, make: (fatal: (error: NodeError) => void, restart: () => void) => Node): Promise<void> {
-  let end!: (reason: NodeError | undefined) => void;
-  const ended = new Promise<NodeError | undefined>((resolve) => (end = resolve));
+  const { promise: ended, resolve: end } = Promise.withResolvers<NodeError | undefined>();
   for (const event of ['SIGTERM', 'SIGINT', 'disconnect'] as const) process.on(event, () => end(undefined));
   for (const event of ['uncaughtException', 'unhandledRejection'] as const) process.on(event, (error: unknown) => end(unexpected(error)));
   let failure: NodeError | undefined;
@@ -48,8 +47,7 @@ async function run(logger: Logger, make: (fatal: (error: NodeError) => void, res
   while (!force) {
     let node: Node | undefined;
     try {
-      let restart!: () => void;
-      const again = new Promise<void>((resolve) => (restart = resolve));
+      const { promise: again, resolve: restart } = Promise.withResolvers<void>();
       node = make(end, restart);
       await node.start();
       await Promise.race([ended, again]);
@@ -61,7 +59,7 @@ async function run(logger: Logger, make: (fatal: (error: NodeError) => void, res
   clearTimeout(force);
   if (failure) reportState({ state: 'fatal', code: failure.code, text: failure.message, exitCode: failure.exitCode });
   // The channel to the parent would keep this process alive.
-  if (process.connected) process.disconnect();
+  if (process.connected) process.disconnect?.();
   if (failure) throw failure;
 }
 

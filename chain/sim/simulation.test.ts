@@ -1,5 +1,5 @@
 // The simulator holds over many seeds, replays exactly, and puts named troubles of other chains to the core.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { parseArguments } from './config.js';
 import { EventHeap } from './eventHeap.js';
@@ -136,8 +136,8 @@ describe('what other chains suffered from', () => {
 });
 
 describe('parts', () => {
-  it('the heap gives events by time, then in the order they came', () => {
-    fc.assert(
+  it('the heap gives events by time, then in the order they came', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.nat(20)), (times) => {
         const heap = new EventHeap();
         const order: [number, number][] = [];

@@ -1,5 +1,5 @@
 // How much the fuzzing tests try: a fixed number each in the test run, as much as fits the seconds given in `make fuzz`; and changed bytes to try.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { inject } from 'vitest';
 
 declare module 'vitest' {
@@ -14,7 +14,7 @@ const seconds = inject('fuzzSeconds');
 export const FUZZ_TIMEOUT_MS = (seconds + 30) * 1_000;
 
 export function fuzzing(runs: number): fc.Parameters<unknown> {
-  return seconds > 0 ? { numRuns: Number.MAX_SAFE_INTEGER, interruptAfterTimeLimit: seconds * 1_000 } : { numRuns: runs };
+  return seconds > 0 ? { numRuns: Number.MAX_SAFE_INTEGER, plugins: [fc.interruptAfterTimeLimit(seconds * 1_000)] } : { numRuns: runs };
 }
 
 /** One of the samples with some bytes exchanged, left out, repeated or put in. */

@@ -1,6 +1,6 @@
 // How the values of bpci's flags are read: each reader returns the value or says in one line what is allowed.
 import { InvalidArgumentError, Option } from 'commander';
-import { isHttpUrl } from '../../api/parseUrl.js';
+import { isHttpUrl } from '../../api/isHttpUrl.js';
 import { isPastEndOfMonth } from '../../api/calendarDay.js';
 import { DNS_LABEL } from '../../api/validate/labelSyntax.js';
 import { faulty, quorum } from '../../receipts/quorum.js';

@@ -2,7 +2,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
-import { isHttpUrl } from '../../api/parseUrl.js';
+import { isHttpUrl } from '../../api/isHttpUrl.js';
 import { hostAndPort, isWildcard } from '../../api/listen.js';
 import type { Genesis } from '../../chain/types.js';
 import type { SetStep } from '../../receipts/types.js';

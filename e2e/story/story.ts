@@ -19,8 +19,7 @@ async function forgetWorkloads({ access, named }: StoryContext): Promise<void> {
 
 /** Facts that wait for votes, ballots and timelocks while the rest is told. The appeal has fourteen seconds: until it is filed, nothing else takes the processor. */
 async function beginWaiting(story: LocalStory, attempts: number): Promise<Promise<Fact>[]> {
-  let filed!: () => void;
-  const isFiled = new Promise<void>((resolve) => (filed = resolve));
+  const { promise: isFiled, resolve: filed } = Promise.withResolvers<void>();
   const appeal = attempted(attempts, () => slashIsReversed(story, filed));
   await Promise.race([isFiled, appeal.catch(() => undefined)]);
   return [appeal, attempted(attempts, () => parameterChangesAfterItsTimelock(story))];

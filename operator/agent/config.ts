@@ -1,6 +1,5 @@
 // The node agent's settings: flags, and the file that says in which region each node stands.
 import { Command, InvalidArgumentError } from 'commander';
-import { parseUrl } from '../../api/parseUrl.js';
 import { PLACES } from '../../api/labels.js';
 import { readJsonFile } from '../../api/textFile.js';
 import { OBJECT_NAME } from '../../api/validate/labelSyntax.js';
@@ -56,7 +55,7 @@ export function configMapOf(text: string): ConfigMapName {
 
 /** How the agent reaches the node's kubelet and TPM, where it can. */
 function reachedOf({ healthUrl, tpm }: Partial<NodePlace>, at: string): Pick<NodePlace, 'healthUrl' | 'tpm'> {
-  if (healthUrl !== undefined && !parseUrl(healthUrl))
+  if (healthUrl !== undefined && !URL.parse(healthUrl))
     throw new ConfigError(`${at}.healthUrl is ${JSON.stringify(healthUrl)}: give the kubelet's http address, or leave it out`);
   if (tpm !== undefined && !isTcti(tpm))
     throw new ConfigError(`${at}.tpm is ${JSON.stringify(tpm)}: give device:/dev/tpmrm0 or swtpm:host=HOST,port=PORT, or leave it out`);

@@ -1,5 +1,5 @@
 // Which step a running pod's judgement leads to, and that an old pod goes only for one that serves.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { RUNTIME_LABELS } from '../../api/labels.js';
 import { isReady, type Pod } from '../../kube/kubeObject.js';
@@ -232,9 +232,9 @@ describe('a ReplicaSet that has to leave', () => {
     expect([Math.max(...underWay), underWay.length]).toEqual([atOnce, times]);
   });
 
-  it('never has fewer pods serving, nor more than one without another in its place, in whichever order things happen', () => {
+  it('never has fewer pods serving, nor more than one without another in its place, in whichever order things happen', async () => {
     const happenings = fc.array(fc.tuple(fc.boolean(), fc.nat()), { maxLength: 300, size: 'max' });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 24 }), fc.integer({ min: 1, max: 8 }), happenings, (size, room, order) => {
         const move = new Move(size, room);
         for (const [isStart, which] of order) {

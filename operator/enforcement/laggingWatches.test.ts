@@ -1,5 +1,5 @@
 // The watches of pods and of NetworkPolicies each tell in order, and as late as they like: no pod is more open for that.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { isCut, RUNTIME_LABELS } from '../../api/labels.js';
 import type { Pod } from '../../kube/kubeObject.js';
@@ -61,7 +61,7 @@ const FORGOTTEN: Step[] = ['comes', 'podsTold', 'pass', 'rulesTurn', 'pass', 'go
 
 it('a pod is let through only under the NetworkPolicy that it is to have, and one with the label is cut off', () =>
   fc.assert(
-    fc.asyncProperty(fc.array(fc.constantFrom(...SOME_STEPS), { minLength: 20, maxLength: 40 }), async (some) => {
+    fc.property(fc.array(fc.constantFrom(...SOME_STEPS), { minLength: 20, maxLength: 40 }), async (some) => {
       const { steps, check } = aCluster();
       for (const step of some.flat()) {
         await steps[step]();

@@ -28,7 +28,7 @@ export class NetworkGate {
     const written = this.#written.get(namespace);
     const fault = written?.set === set ? written.questions.get(question) : undefined;
     if (fault === null) return true;
-    this.#waiting.set(namespace, (this.#waiting.get(namespace) ?? new Set<string>()).add(uid));
+    this.#waiting.getOrInsert(namespace, new Set()).add(uid);
     // A pass that failed is due again already.
     if (fault !== undefined) throw new NetworkPolicyPending(fault);
     this.hooks.pass(namespace);

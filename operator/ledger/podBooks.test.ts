@@ -1,5 +1,5 @@
 // The books against a real ledger: whatever happens to pods, and whenever the list is read, they say what the ledger says, or nothing.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it, vi } from 'vitest';
 import type { ChainClient } from '../../chain/client/types.js';
 import { ReadyChain } from '../../chain/ledger/testing/readyChain.js';
@@ -42,7 +42,7 @@ function begun(before: Step[]): ReadyChain {
 }
 
 it('know every pod from one list and the blocks after it', async () => {
-  const property = fc.asyncProperty(steps, steps, async (before, after) => {
+  const property = fc.property(steps, steps, async (before, after) => {
     const chain = begun(before);
     const { books, hear } = booksOf(chain);
     await books.start();
@@ -56,7 +56,7 @@ it('know every pod from one list and the blocks after it', async () => {
 });
 
 it('say nothing that is over where the list is older or newer than the blocks that were heard meanwhile', async () => {
-  const property = fc.asyncProperty(steps, steps, steps, fc.boolean(), async (before, untilListed, untilAnswered, isHeardFirst) => {
+  const property = fc.property(steps, steps, steps, fc.boolean(), async (before, untilListed, untilAnswered, isHeardFirst) => {
     const chain = begun(before);
     const { books, hear, listState, memory } = booksOf(chain);
     listState.mockImplementation(async (prefix, isWanted) => {

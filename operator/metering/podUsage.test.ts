@@ -1,5 +1,5 @@
 // What the kubelet says is taken over, what it leaves out is not invented.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { laterUsage, usageIn, type StatsSummary } from './podUsage.js';
 
@@ -19,8 +19,8 @@ describe('usageIn', () => {
     ['no pods', {}, undefined],
   ])('%s', (_what, summary, usage) => expect(usageIn(summary).get('u1')).toEqual(usage));
 
-  it('gives whole numbers or nothing, whatever it is told', () => {
-    fc.assert(
+  it('gives whole numbers or nothing, whatever it is told', async () => {
+    await fc.assert(
       fc.property(fc.double(), fc.double(), fc.double(), (cpu, memory, bytes) => {
         const usage = usageIn(pod({ cpu: { usageCoreNanoSeconds: cpu }, memory: { workingSetBytes: memory }, network: { rxBytes: bytes } })).get('u1') ?? {};
         for (const value of Object.values(usage)) expect(Number.isSafeInteger(value) && value >= 0).toBe(true);

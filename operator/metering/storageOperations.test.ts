@@ -1,5 +1,5 @@
 // What the kernel counted of a pod is added up once, whatever cgroups the kubelet shows of it.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { countsOperations, storageOperationsIn } from './storageOperations.js';
 
@@ -56,8 +56,8 @@ describe('storageOperationsIn', () => {
     expect(storageOperationsIn([read(`${`/pod${WEB}`.repeat(25_000)}\rx`, 1)]).size).toBe(0);
   });
 
-  it('gives whole numbers or nothing, whatever it is told', () => {
-    fc.assert(
+  it('gives whole numbers or nothing, whatever it is told', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.oneof(fc.string(), fc.double().map((count) => read(pod, count)))), (lines) => {
         for (const { storageOperations } of storageOperationsIn(lines).values()) expect(Number.isSafeInteger(storageOperations) && storageOperations! > 0).toBe(true);
       }),

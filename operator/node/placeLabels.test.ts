@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { PLACE_LABELS } from '../../api/labels.js';
 import { affinityHolds, selectorHolds } from '../../policy/placement/nodeAffinity.js';
@@ -101,8 +101,8 @@ describe('whatever a node\'s labels say and a pod asks for', () => {
   const pins = fc.record({ nodeSelector: selector, expressions: fc.array(expression, { maxLength: 2 }) });
   const runs = { numRuns: 5_000 };
 
-  it('the kubelet takes what is placed there, and it is in a region that the pod is pinned to', () => {
-    fc.assert(
+  it('the kubelet takes what is placed there, and it is in a region that the pod is pinned to', async () => {
+    await fc.assert(
       fc.property(pins, given, committed, (asked, labels, place) => {
         if (!placeable(asked, labels, place)) return;
         expect(kubeletTakes(asked, labels)).toBe(true);
@@ -112,9 +112,9 @@ describe('whatever a node\'s labels say and a pod asks for', () => {
     );
   });
 
-  it('what the kubelet of a cloud\'s node would take is placed there, but where the pod names a committed region in the cloud\'s label', () => {
+  it('what the kubelet of a cloud\'s node would take is placed there, but where the pod names a committed region in the cloud\'s label', async () => {
     const named = ({ nodeSelector, expressions }: Pins) => [nodeSelector[REGION], ...expressions.flatMap((one) => (one.key === REGION ? (one.values ?? []) : []))].some((value) => value === 'EU' || value === 'US');
-    fc.assert(
+    await fc.assert(
       fc.property(pins, given, committed, (asked, labels, place) => {
         const node = mended({ ...labels, [REGION]: 'eu-west-1' }, place);
         // Every committed node has a region, and DoesNotExist on our own label finds none.

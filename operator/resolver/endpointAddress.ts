@@ -1,5 +1,4 @@
 // Where a service's endpoint is reached. What any account has stated of one is on the ledger: what is no address leads nowhere.
-import { parseUrl } from '../../api/parseUrl.js';
 
 export interface EndpointAddress {
   protocol: 'http:' | 'https:' | 'tcp:';
@@ -12,7 +11,7 @@ const PORTS: Readonly<Record<string, number>> = { 'http:': 80, 'https:': 443 };
 
 /** Undefined where nobody can call. */
 export function endpointAddress(endpointUrl: string): EndpointAddress | undefined {
-  const url = parseUrl(endpointUrl);
+  const url = URL.parse(endpointUrl);
   if (!url) return undefined;
   const { protocol, hostname, port } = url;
   const number = port === '' ? (PORTS[protocol] ?? 0) : Number(port);

@@ -65,7 +65,7 @@ export function startDnsTcpServer(table: ServiceTable, host: string, port: numbe
       // One write: each that waits takes hundreds of bytes, also if it has few. Others are heard before the next.
       socket.pause().write(Buffer.concat(answers), (error) => error ?? setImmediate(answerWaiting));
     };
-    socket.on('data', (data) => {
+    socket.on('data', (data: Buffer) => {
       waiting = Buffer.concat([waiting, data]);
       answerWaiting();
     });

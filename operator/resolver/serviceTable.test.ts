@@ -1,5 +1,5 @@
 // The table against a model of the ledger: whatever answer comes late or fails, it ends with what the chain decided.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import type { ChainClient } from '../../chain/client/types.js';
 import { stateKeys, type FinalisedBlock, type LoadBalancingDecision } from '../../chain/types.js';
@@ -55,7 +55,7 @@ const block = fc.record({ serviceId: fc.constantFrom('a/one', 'a/two', 'b/one'),
 const answer = fc.record({ nth: fc.nat(3), fails: fc.boolean() });
 
 it('ends with what the chain decided, and never goes back to an older decision', () =>
-  fc.assert(fc.asyncProperty(fc.array(block), fc.array(fc.oneof(block, answer, fc.constant('wait' as const)), { maxLength: 40, size: 'max' }), async (before, events) => {
+  fc.assert(fc.property(fc.array(block), fc.array(fc.oneof(block, answer, fc.constant('wait' as const)), { maxLength: 40, size: 'max' }), async (before, events) => {
     const chain = new ModelChain();
     for (const { serviceId, change } of before) await chain.block(serviceId, change);
     const told = new Map<string, number[]>();

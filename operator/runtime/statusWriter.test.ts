@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { KubeApi } from '../../kube/kubeApi.js';
 import { RESOURCES, type KubeObject } from '../../kube/kubeObject.js';
@@ -11,9 +11,9 @@ const applied = (old: Record<string, unknown>, patch: Record<string, unknown>) =
 };
 
 describe('mergePatch', () => {
-  it('turns the old status into the wanted one, and is empty when they are the same', () => {
+  it('turns the old status into the wanted one, and is empty when they are the same', async () => {
     const values = fc.dictionary(fc.constantFrom('a', 'b', 'c', 'd'), fc.oneof(fc.integer(), fc.string(), fc.array(fc.integer())));
-    fc.assert(
+    await fc.assert(
       fc.property(values, values, (old, wanted) => {
         expect(applied(old, mergePatch(old, wanted))).toEqual(wanted);
         expect(mergePatch(wanted, structuredClone(wanted))).toEqual({});

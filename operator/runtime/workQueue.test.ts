@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { backoffMs } from '../../kube/backoff.js';
 import { WorkQueue } from './workQueue.js';
@@ -105,7 +105,7 @@ describe('WorkQueue', () => {
       fc.record({ do: fc.constantFrom('take', 'pass'), key }),
     );
     await fc.assert(
-      fc.asyncProperty(fc.array(action, { maxLength: 60 }), async (actions) => {
+      fc.property(fc.array(action, { maxLength: 60 }), async (actions) => {
         const { queue, time } = makeQueue();
         const inFlight: string[] = [];
         const owed = new Set<string>();
@@ -140,8 +140,8 @@ describe('WorkQueue', () => {
 });
 
 describe('backoffMs', () => {
-  it('stays between three quarters and the whole of its step', () => {
-    fc.assert(
+  it('stays between three quarters and the whole of its step', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 100 }), fc.double({ min: 0, max: 0.999, noNaN: true }), (failures, random) => {
         const whole = Math.min(60_000, 100 * 2 ** (failures - 1));
         const ms = backoffMs(failures, { baseMs: 100, maxMs: 60_000, random: () => random });

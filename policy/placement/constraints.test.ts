@@ -1,5 +1,5 @@
 // What pods ask of one another and of their nodes: affinity, anti-affinity, spread, preferences, extended resources, preemption.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { aNode, aPolicySet, euOnly, someFacts } from '../testing/builders.js';
 import type { LedgerNode } from '../types.js';
@@ -166,9 +166,9 @@ describe('preemption', () => {
     ['nobody when it never preempts', [full('n')], pods('n', 1, 1, 1, 1), important(1_000, { constraints: { neverPreempts: true } }), undefined],
   ])('%s', (_name, all, placed, facts, victims) => expect(preemption(all, set, facts, placed)?.victims).toEqual(victims));
 
-  it('frees enough, takes nobody as important, and no victim in vain', () => {
+  it('frees enough, takes nobody as important, and no victim in vain', async () => {
     const arbitraryPods = fc.array(fc.record({ priority: fc.integer({ min: 0, max: 200 }), cpuMillis: fc.integer({ min: 1, max: 1_500 }) }), { minLength: 1, maxLength: 8 });
-    fc.assert(fc.property(arbitraryPods, fc.integer({ min: 1, max: 3_000 }), (given, cpu) => {
+    await fc.assert(fc.property(arbitraryPods, fc.integer({ min: 1, max: 3_000 }), (given, cpu) => {
       const placed = given.map((pod, i) => on('n', {}, { uid: `u${i}`, ...pod }));
       const node = aNode('n', { allocated: placed.reduce((taken, pod) => shifted(taken, pod, 1), aNode('n').allocated) });
       fc.pre(node.allocated.cpuMillis <= node.capacity.cpuMillis && node.allocated.cpuMillis + cpu > node.capacity.cpuMillis);
@@ -193,8 +193,8 @@ describe('properties under constraints', () => {
   }).map((all) => Object.fromEntries(Object.entries(all).filter(([, value]) => value !== undefined)) as PodConstraints);
   const hosted = nodes.map((node) => ({ ...node, labels: { 'kubernetes.io/hostname': node.name } }));
 
-  it('holds every hard constraint, the same whatever the order of nodes and pods', () => {
-    fc.assert(fc.property(placedPods, constraints, labels, (placed, asked, own) => {
+  it('holds every hard constraint, the same whatever the order of nodes and pods', async () => {
+    await fc.assert(fc.property(placedPods, constraints, labels, (placed, asked, own) => {
       const facts = asking(asked, { labels: own });
       const { node, message } = place(hosted, set, facts, others(...placed));
       expect(place(hosted.toReversed(), set, facts, others(...placed.toReversed()))).toMatchObject({ node, message });
@@ -211,8 +211,8 @@ describe('properties under constraints', () => {
     }));
   });
 
-  it('is not led by who the pod is: pods that are alike get the same answer of the policies', () => {
-    fc.assert(fc.property(fc.stringMatching(/^[a-z]{1,8}$/), (name) => {
+  it('is not led by who the pod is: pods that are alike get the same answer of the policies', async () => {
+    await fc.assert(fc.property(fc.stringMatching(/^[a-z]{1,8}$/), (name) => {
       const alone = place(nodes, aPolicySet({ policies: [euOnly] }), someFacts({ object: { ...someFacts().object, name, uid: name } }));
       expect(place(nodes, set, someFacts({ object: { ...someFacts().object, name, uid: name } }))).toEqual(alone);
     }));

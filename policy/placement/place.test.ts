@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { aNode, aPolicy, aPolicySet, aRule, aTrafficRule, euOnly, someFacts } from '../testing/builders.js';
 import type { LedgerNode } from '../types.js';
@@ -155,8 +155,8 @@ const arbitraryNodes = fc.uniqueArray(
 const arbitraryFacts = fc.record({ cpuMillis: fc.integer({ min: 0, max: 4_000 }), memoryBytes: fc.integer({ min: 0, max: 8_000 }) }).map((pod) => someFacts({ pod }));
 
 describe('properties of placement', () => {
-  it('never over-commits, and only on a ready node of an allowed region', () => {
-    fc.assert(fc.property(arbitraryNodes, arbitraryFacts, (nodes, facts) => {
+  it('never over-commits, and only on a ready node of an allowed region', async () => {
+    await fc.assert(fc.property(arbitraryNodes, arbitraryFacts, (nodes, facts) => {
       const chosen = nodes.find(({ name }) => name === place(nodes, set, facts).node);
       fc.pre(chosen !== undefined);
       expect(chosen).toMatchObject({ ready: true, region: 'EU' });
@@ -164,8 +164,8 @@ describe('properties of placement', () => {
       expect(chosen!.allocated.memoryBytes + facts.pod!.memoryBytes).toBeLessThanOrEqual(chosen!.capacity.memoryBytes);
     }));
   });
-  it('does not depend on the order of nodes, and stays feasible when nodes are added', () => {
-    fc.assert(fc.property(arbitraryNodes, arbitraryNodes, arbitraryFacts, (nodes, more, facts) => {
+  it('does not depend on the order of nodes, and stays feasible when nodes are added', async () => {
+    await fc.assert(fc.property(arbitraryNodes, arbitraryNodes, arbitraryFacts, (nodes, more, facts) => {
       const placed = place(nodes, set, facts);
       expect(place(nodes.toReversed(), set, facts)).toEqual(placed);
       fc.pre(placed.node !== null);

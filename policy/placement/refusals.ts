@@ -52,7 +52,7 @@ function rememberedOf(set: PolicySet, facts: AdmissionFacts): Remembered {
   if (memory.characters >= REMEMBERED.most) memory = { characters: 0, answers: new WeakMap() };
   const remembered: Remembered = { byRegion: new Map(), concessions: new Map() };
   memory.characters += Math.max(REMEMBERED.leastOfOne, alike.length);
-  memory.answers.set(set, (memory.answers.get(set) ?? new Map<string, Remembered>()).set(alike, remembered));
+  memory.answers.getOrInsert(set, new Map()).set(alike, remembered);
   return remembered;
 }
 

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { aCluster, anAgreement, anException, aPolicy, aPolicySet, aRule, aTrafficRule, euOnly, NOON } from '../testing/builders.js';
 import type { Light, LiveFacts, PolicySet } from '../types.js';
@@ -81,12 +81,12 @@ describe('evaluateFlow', () => {
     expect(verdict.message).toMatch(says);
   });
 
-  it('is never opened by leaving a measurement out: then it is Red, or what was measured did not matter', () => {
+  it('is never opened by leaving a measurement out: then it is Red, or what was measured did not matter', async () => {
     const nullable = <T>(value: fc.Arbitrary<T>) => fc.option(value, { nil: null });
     const live = fc.record({ encrypted: nullable(fc.boolean()), requestsPerSecond: nullable(fc.nat(20)), bytesPerSecond: nullable(fc.nat(20)), budget: nullable(fc.nat(2_000_000)), healthy: nullable(fc.boolean()) });
     const conditions = fc.record({ encrypted: fc.boolean(), healthy: fc.boolean(), maxRequestsPerSecond: fc.integer({ min: 1, max: 20 }), maxBytesPerSecond: fc.integer({ min: 1, max: 20 }), minimumBudget: fc.constant('1 BPI') }, { requiredKeys: [] });
     const rules = fc.array(fc.record({ light: fc.constantFrom<Light>('Green', 'Red'), priority: fc.nat(2), conditions }), { maxLength: 4 }).map((list) => list.map((spec, i) => aTrafficRule(`r${i}`, spec)));
-    fc.assert(
+    await fc.assert(
       fc.property(rules, live, fc.constantFrom<keyof LiveFacts>('encrypted', 'requestsPerSecond', 'bytesPerSecond', 'budget', 'healthy'), (ofSet, measured, left) => {
         const lights = (facts: LiveFacts) => evaluateFlow(aPolicySet({ rules: ofSet }), aFlow({ live: facts })).light;
         const known = lights(measured);

@@ -1,5 +1,5 @@
 // The log against the plain Merkle tree over all its entries, over crashes and lost tiles, and in the tlog-tiles layout.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { fromHex, toHex, utf8 } from '../../crypto/encoding.js';
 import { verifyConsistency } from '../merkle/consistencyProof.js';
@@ -22,8 +22,8 @@ function logOf(size: number, storage = new MemoryLogStorage()): { storage: Memor
 }
 
 describe('ReceiptLog', () => {
-  it('has the same heads and tiles in whatever batches it grows, opened anew between them', () => {
-    fc.assert(
+  it('has the same heads and tiles in whatever batches it grows, opened anew between them', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.nat(150), { minLength: 1, maxLength: 8 }), (batches) => {
         const storage = new MemoryLogStorage();
         let size = 0;
@@ -40,9 +40,9 @@ describe('ReceiptLog', () => {
     );
   });
 
-  it('proves inclusion and consistency between any of its sizes', () => {
+  it('proves inclusion and consistency between any of its sizes', async () => {
     const { log } = logOf(700);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 700 }), fc.integer({ min: 1, max: 700 }), fc.nat(699), (a, b, index) => {
         const [older, newer] = [Math.min(a, b), Math.max(a, b)];
         const { leafIndex, treeSize, path } = log.inclusionProof(index % newer, newer);
@@ -136,8 +136,8 @@ describe('tlog-tiles', () => {
     expect(log.resource('tile/entries/273')).toBeUndefined();
   });
 
-  it('carries entries of any bytes in bundles, and notices cut ones', () => {
-    fc.assert(
+  it('carries entries of any bytes in bundles, and notices cut ones', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.uint8Array({ maxLength: 600 }), { maxLength: 5 }), fc.nat(), (list, cut) => {
         const bundle = encodeEntryBundle(list);
         expect(decodeEntryBundle(bundle)).toEqual(list);

@@ -1,5 +1,5 @@
 // The Merkle tree against the reference tree of Certificate Transparency, and its proofs against every other tree, index and path.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { fromHex, toHex, utf8 } from '../../crypto/encoding.js';
 import { proveConsistency, verifyConsistency } from './consistencyProof.js';
@@ -104,10 +104,10 @@ describe('inclusion proofs', () => {
     ).toBe(roots[size - 1]);
   });
 
-  it('lead to the root, and to nothing under another index, size, leaf or path', () => {
+  it('lead to the root, and to nothing under another index, size, leaf or path', async () => {
     const size = fc.integer({ min: 1, max: leaves.length });
     const index = fc.nat(leaves.length - 1);
-    fc.assert(
+    await fc.assert(
       fc.property(size, index, index, fc.nat(), fc.nat(255), (n, i, other, position, bit) => {
         const at = i % n;
         const root = definition(leaves.slice(0, n));
@@ -189,9 +189,9 @@ describe('consistency proofs', () => {
     expect(verifyConsistency({ ...head(older), size: olderSaid }, { ...head(newer), size: newerSaid }, proof)).toBe(false);
   });
 
-  it('fail for changed roots, sizes and proofs', () => {
+  it('fail for changed roots, sizes and proofs', async () => {
     const size = fc.integer({ min: 1, max: leaves.length });
-    fc.assert(
+    await fc.assert(
       fc.property(size, size, fc.nat(), fc.nat(255), (a, b, position, bit) => {
         const [older, newer] = [head(Math.min(a, b)), head(Math.max(a, b))];
         const proof = proveConsistency(readerOf(leaves), older.size, newer.size);

@@ -1,5 +1,5 @@
 // A history is whole or refused: whatever is left out, added, moved or relabelled no longer leads to the head in the ledger.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { toHex, utf8 } from '../../crypto/encoding.js';
 import { EMPTY_HISTORY, extendHistory, type HistoryRecord } from '../history.js';
@@ -35,8 +35,8 @@ const heights = fc.array(fc.integer({ min: 1, max: 30 }), { minLength: 1, maxLen
 const range = fc.tuple(fc.integer({ min: 1, max: 30 }), fc.integer({ min: 1, max: 30 })).map(([a, b]) => [Math.min(a, b), Math.max(a, b)] as const);
 
 describe('verifyHistory', () => {
-  it('gives exactly the receipts of the range', () => {
-    fc.assert(
+  it('gives exactly the receipts of the range', async () => {
+    await fc.assert(
       fc.property(heights, range, (list, [from, to]) => {
         const chain = chainOf(list);
         const verdict = verifyHistory(answerOf(chain, from, to), { scope, from, to }, chain.records.at(-1)!);
@@ -46,8 +46,8 @@ describe('verifyHistory', () => {
     );
   });
 
-  it('refuses an answer from which anything is missing, or is only hinted at', () => {
-    fc.assert(
+  it('refuses an answer from which anything is missing, or is only hinted at', async () => {
+    await fc.assert(
       fc.property(heights, range, fc.nat(), (list, [from, to], pick) => {
         const chain = chainOf(list);
         const { before, statements, later } = answerOf(chain, from, to);

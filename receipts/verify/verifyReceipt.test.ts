@@ -1,6 +1,6 @@
 // Receipts verify offline, and not with any one byte changed.
 import { readFileSync } from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ed25519FromSeed } from '../../crypto/ed25519.js';
 import { canonicalJson } from '../../crypto/canonicalJson.js';
@@ -139,7 +139,7 @@ describe('verifyReceipt', () => {
     expect(verifyReceipt(forged, trust)).toMatchObject({ ok: false, code: 'WrongValidators' });
   });
 
-  it('refuses the file with any one byte changed, wherever it is', () => {
+  it('refuses the file with any one byte changed, wherever it is', async () => {
     const file = utf8(canonicalJson(bundle));
     expect(readAndVerify(file).ok).toBe(true);
     const accepted: string[] = [];
@@ -151,7 +151,7 @@ describe('verifyReceipt', () => {
       }
     }
     expect(accepted).toEqual([]);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(file.length - 1), fc.nat(255), (position, byte) => {
         const changed = file.slice();
         changed[position] = byte;
@@ -161,9 +161,9 @@ describe('verifyReceipt', () => {
     );
   });
 
-  it('refuses every single changed bit of the decoded payload, even if the envelope is signed anew', () => {
+  it('refuses every single changed bit of the decoded payload, even if the envelope is signed anew', async () => {
     const payload = fromBase64(bundle.envelope.payload);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(payload.length - 1), fc.nat(7), (position, bit) => {
         const changed = payload.slice();
         changed[position]! ^= 1 << bit;
@@ -172,8 +172,8 @@ describe('verifyReceipt', () => {
     );
   });
 
-  it('never throws, whatever it is given', () => {
-    fc.assert(
+  it('never throws, whatever it is given', async () => {
+    await fc.assert(
       fc.property(fc.anything(), fc.constantFrom('envelope', 'inclusion', 'header', 'certificate', 'validatorSet', 'version'), (value, member) => {
         expect(verifyReceipt(value as ReceiptBundle, trust).ok).toBe(false);
         if (value !== undefined) expect(verifyReceipt({ ...bundle, [member]: value }, trust).ok).toBe(member === 'version' && value === 1);

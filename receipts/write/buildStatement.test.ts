@@ -1,5 +1,5 @@
 // Statements: the same bytes from the same facts, and nothing that a log entry cannot hold.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { toHex, utf8 } from '../../crypto/encoding.js';
 import { leafHash } from '../merkle/treeHash.js';
@@ -54,8 +54,8 @@ describe('buildStatement', () => {
 });
 
 describe('cutText', () => {
-  it('stays within the bytes, keeps a prefix, and leaves what fits', () => {
-    fc.assert(
+  it('stays within the bytes, keeps a prefix, and leaves what fits', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'binary', maxLength: 40 }), fc.integer({ min: 3, max: 60 }), (text, max) => {
         const cut = cutText(text, max);
         expect(utf8(cut).length).toBeLessThanOrEqual(max);

@@ -1,6 +1,6 @@
 // Makes the statement of one operation: every validator gets the same bytes from the same facts, for they are the log's leaf.
 import { canonicalJson } from '../../crypto/canonicalJson.js';
-import { fromUtf8, isWellFormed, utf8 } from '../../crypto/encoding.js';
+import { fromUtf8, utf8 } from '../../crypto/encoding.js';
 import { leafHashOfText } from '../merkle/treeHash.js';
 import { MAX_STATEMENT_BYTES, statementShape } from '../receiptShapes.js';
 import {
@@ -83,7 +83,7 @@ function subjectName({ object, operationId }: { object?: ReceiptObject; operatio
 
 /** At most `maxBytes` of UTF-8, cut between characters; a cut text ends in an ellipsis. Half surrogate pairs become U+FFFD. */
 export function cutText(text: string, maxBytes: number): string {
-  if (Buffer.byteLength(text) <= maxBytes && isWellFormed(text)) return text;
+  if (Buffer.byteLength(text) <= maxBytes && text.isWellFormed()) return text;
   const bytes = utf8(text);
   if (bytes.length <= maxBytes) return fromUtf8(bytes);
   const ellipsis = '…';

@@ -1,6 +1,6 @@
 // The flags of agreement-court start (the plan: component 2); what is wrong is said in one line that names flag, value and cure.
 import { type Command, InvalidArgumentError } from 'commander';
-import { isHttpUrl } from '../../api/parseUrl.js';
+import { isHttpUrl } from '../../api/isHttpUrl.js';
 import { readGenesisFile } from '../../chain/client/genesisFile.js';
 import type { Genesis } from '../../chain/types.js';
 

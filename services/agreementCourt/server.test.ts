@@ -1,7 +1,7 @@
 import type { AddressInfo } from 'node:net';
 import type { Server } from 'node:http';
 import { gzipSync } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { HeldBytes } from '../../api/heldBytes.js';
 import { askAhead } from '../../api/testing/askAhead.js';
@@ -201,7 +201,7 @@ describe('bad input', () => {
     const path = fc.constantFrom('/v1/cases', '/v1/agreements', '/v1/agreements/verify', `/v1/cases/${ID}/evidence`, `/v1/cases/${ID}/reveals`);
     const body = fc.oneof(fc.json(), fc.string(), fc.jsonValue().map((transaction) => ({ transaction })), fc.jsonValue().map((payload) => signed('case.evidence', payload)));
     await fc.assert(
-      fc.asyncProperty(path, body, async (at, value) => {
+      fc.property(path, body, async (at, value) => {
         expect((await ask('POST', at, value)).status).not.toBe(500);
       }),
       { numRuns: 150 },

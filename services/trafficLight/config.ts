@@ -1,6 +1,6 @@
 // The traffic light's configuration, from its command line (the plan: traffic-light start); what is wrong is said in one line and ends the program with code 2.
 import { Command, InvalidArgumentError } from 'commander';
-import { isHttpUrl } from '../../api/parseUrl.js';
+import { isHttpUrl } from '../../api/isHttpUrl.js';
 import { VERSION } from '../../api/version.js';
 import { genesisFile, readable } from '../../chain/client/fileFlags.js';
 import type { Genesis } from '../../chain/types.js';

@@ -1,5 +1,5 @@
 // Reviews are read strictly and answered completely; nothing that is sent here crashes the reader.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { readReview, ReviewError, writeReview } from './review.js';
 
@@ -53,8 +53,8 @@ describe('readReview', () => {
     );
   });
 
-  it('throws nothing but ReviewError', () => {
-    fc.assert(
+  it('throws nothing but ReviewError', async () => {
+    await fc.assert(
       fc.property(fc.anything(), fc.constantFrom(...Object.keys(request)), (value, member) => {
         for (const body of [value, review({ [member]: value }), { ...review(), request: value }]) {
           try {

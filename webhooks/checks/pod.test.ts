@@ -1,5 +1,5 @@
 // What a pod's facts say of it, which ways around the certified path are seen, and the identity that pods are given.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import { LABELS } from '../../api/labels.js';
 import { admissionFacts } from '../../chain/ledger/admission/admissionShapes.js';
@@ -163,7 +163,7 @@ describe('checkPod on CREATE', () => {
       nodeName: fc.option(key, { nil: undefined }),
     });
     await fc.assert(
-      fc.asyncProperty(pods, async ({ labels: given, nodeSelector, tolerations, terms, cpu, nodeName }) => {
+      fc.property(pods, async ({ labels: given, nodeSelector, tolerations, terms, cpu, nodeName }) => {
         const affinity = { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: terms } } };
         const containers = [{ name: 'a', image: 'i', resources: { requests: { cpu } } }];
         const pod = testPod({

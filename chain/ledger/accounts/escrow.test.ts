@@ -1,5 +1,5 @@
 // Whatever accounts do with money, in any order: the supply is conserved, nothing that is due fails, escrow holds exactly what records say is somebody's, and a replay comes to the same.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { SparseMerkleTree } from '../../../crypto/sparseMerkleTree.js';
 import { MerkleFrontier } from '../../../receipts/merkle/merkleFrontier.js';
@@ -145,8 +145,8 @@ function replay({ genesis, blocks }: GovernedChain): void {
   }
 }
 
-it.each([1, 2])('by the rules of version %i', (protocol) => {
-  fc.assert(
+it.each([1, 2])('by the rules of version %i', async (protocol) => {
+  await fc.assert(
     fc.property(fc.array(step, { minLength: 20, maxLength: 60 }), (steps) => {
       const chain = new GovernedChain(governedGenesis({ protocol }));
       chain.registerArbitrators(ARBITRATORS.slice(0, 9));

@@ -1,5 +1,5 @@
 // Whatever cases are opened, judged, appealed and left alone: the supply is conserved in every block, and when all are closed nothing of them is left in escrow.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { ArbitratorRecord, CaseRecord } from '../../courtTypes.js';
 import { stateKeys, type SupplyRecord } from '../../types.js';
@@ -33,8 +33,8 @@ function live(chain: GovernedChain, { respondent, amount, tiers }: { respondent:
   }
 }
 
-it.each([1, 2])('money that a court moves comes to an end, by the rules of version %i', (protocol) => {
-  fc.assert(
+it.each([1, 2])('money that a court moves comes to an end, by the rules of version %i', async (protocol) => {
+  await fc.assert(
     fc.property(fc.array(history, { minLength: 1, maxLength: 3 }), (histories) => {
       const chain = new GovernedChain(governedGenesis({ protocol }));
       chain.registerArbitrators(ARBITRATORS);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { scopesOf } from '../../../receipts/history.js';
 import { predicateIn } from '../../../receipts/predicateIn.js';
@@ -133,8 +133,8 @@ describe('endpoint.beat', () => {
 describe('routingWeights', () => {
   const some = fc.uniqueArray(fc.record({ host: fc.integer({ min: 1, max: 254 }), latencyMicros: fc.integer({ min: 0, max: 60_000_000 }), healthy: fc.boolean() }), { maxLength: 12, selector: ({ host }) => host });
   const records = some.map((all) => all.map(({ host, latencyMicros, healthy }): EndpointRecord => ({ serviceId: SERVICE, nodeId: 'n', endpointUrl: url(host), capabilities: [], blsSignature: '', healthStatus: healthy ? 'Healthy' : 'Unhealthy', latencyMicros, lastHeartbeat: 0 })));
-  it('are whole, sum to a thousand over the usable, favour the faster, whatever the order', () => {
-    fc.assert(
+  it('are whole, sum to a thousand over the usable, favour the faster, whatever the order', async () => {
+    await fc.assert(
       fc.property(records, (endpoints) => {
         const weights = routingWeights(endpoints, 0);
         const usable = endpoints.filter(({ healthStatus }) => healthStatus === 'Healthy');

@@ -1,5 +1,5 @@
 // Every fee of agreement 4.2 by its number, and that nothing below 1 µBPI is ever lost: however time and blocks are cut, the sums are the same.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { FeeMeter } from '../../economyTypes.js';
 import { poolOf } from '../accounts/money.js';
@@ -26,9 +26,9 @@ describe('fees by time (4.2)', () => {
     ['a byte for a millisecond is not nothing, and not yet 1 µBPI', workloadStorage(parameters, 1, 1, '0').whole, 0],
   ])('%s', (_what, found, expected) => expect(found).toBe(expected));
 
-  it.each([['workload', workloadStorage], ['receipts', receiptStorage]] as const)('%s: cut into any pieces of time, the charge is the same to the µBPI', (_what, charge) => {
+  it.each([['workload', workloadStorage], ['receipts', receiptStorage]] as const)('%s: cut into any pieces of time, the charge is the same to the µBPI', async (_what, charge) => {
     const pieces = fc.array(fc.integer({ min: 1, max: 10 * DAY }), { minLength: 1, maxLength: 20 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 10 * GB }), pieces, (bytes, spans) => {
         let rest = '0';
         let whole = 0;
@@ -44,10 +44,10 @@ describe('fees by time (4.2)', () => {
 });
 
 describe('fees by block (4.2)', () => {
-  it('consensus_fee 0.00001 BPI and consensus_storage 0.000001 BPI a block: 11 µBPI, shared exactly by whoever acted in it', () => {
+  it('consensus_fee 0.00001 BPI and consensus_storage 0.000001 BPI a block: 11 µBPI, shared exactly by whoever acted in it', async () => {
     const actors = ['operator', 'bank', 'webhook'];
     const blocks = fc.array(fc.array(fc.integer({ min: 0, max: 7 }), { minLength: 3, maxLength: 3 }), { minLength: 1, maxLength: 30 });
-    fc.assert(
+    await fc.assert(
       fc.property(blocks, (given) => {
         const world = new EconomyWorld();
         let busy = 0;

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { OFFENCES, type SlashRecord, type UnbondingRecord } from '../../economyTypes.js';
 import { accountOf, move } from '../accounts/money.js';
@@ -115,8 +115,8 @@ const commands: fc.Arbitrary<Command>[] = [
 ];
 
 describe('any order of slash, appeal, reversal, confirmation, bond, unbond and time', () => {
-  it('conserves the supply, keeps exactly what is disputed in escrow, and takes no more than the cap', () => {
-    fc.assert(
+  it('conserves the supply, keeps exactly what is disputed in escrow, and takes no more than the cap', async () => {
+    await fc.assert(
       fc.property(fc.commands(commands, { maxCommands: 40 }), (sequence) => {
         fc.modelRun(() => {
           const real = new EconomyWorld();

@@ -1,5 +1,5 @@
 // Changes of the validator set: who may make them, what they may be, when they take effect, and that nothing else does.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { signEd25519 } from '../../../crypto/ed25519.js';
 import { toHex } from '../../../crypto/encoding.js';
@@ -219,8 +219,8 @@ describe('a bond', () => {
 
 describe('any history of changes', () => {
   const step = fc.record({ add: fc.uniqueArray(fc.nat(11), { maxLength: 3 }), remove: fc.uniqueArray(fc.nat(11), { maxLength: 3 }), wait: fc.nat(2) });
-  it('leaves sets of allowed sizes whose successors keep a quorum of both, and headers that name them', () => {
-    fc.assert(
+  it('leaves sets of allowed sizes whose successors keep a quorum of both, and headers that name them', async () => {
+    await fc.assert(
       fc.property(fc.constantFrom(1, 3, 4, 7), fc.array(step, { maxLength: 10 }), (size, steps) => {
         const free = testGenesis();
         const chain = new TestChain(testGenesis({ validatorSet: { validators: pool.set.validators.slice(0, size), quorumPercent: 67 }, economics: { ...free.economics, minimumStake: 0 } }));

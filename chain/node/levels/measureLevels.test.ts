@@ -1,5 +1,5 @@
 // What an hour of samples says: each level at its limit and just within it, too few samples, many samples in little memory, and nobody blamed for one's own slowness.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { STATED_LEVELS, type StatedLevel } from '../../courtTypes.js';
 import { LIMITS } from '../../ledger/court/levelStatements.js';
@@ -42,8 +42,8 @@ describe('whose fault it is', () => {
   });
 });
 
-it('however many samples there are, few are kept, spread over the whole hour', () => {
-  fc.assert(
+it('however many samples there are, few are kept, spread over the whole hour', async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 20_000 }), (count) => {
       const [series] = hourOf('storage_time', ['a', Array.from({ length: count }, (_, i) => i)]).list();
       expect(series!.count).toBe(count);
@@ -54,8 +54,8 @@ it('however many samples there are, few are kept, spread over the whole hour', (
   );
 });
 
-it('a percentile is a sample that so many do not exceed, and so many of the rest reach', () => {
-  fc.assert(
+it('a percentile is a sample that so many do not exceed, and so many of the rest reach', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.integer({ min: 0, max: 1_000 }), { minLength: 1, maxLength: 300 }), (values) => {
       const p95 = percentile(values);
       expect(values.filter((ms) => ms <= p95).length).toBeGreaterThanOrEqual(values.length * 0.95);

@@ -1,5 +1,5 @@
 // Messages arrive whole and in order within their channel, votes before blocks, and garbage never makes the reader throw anything but a LinkError.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import { CHANNELS, MAX_MESSAGE_BYTES, MAX_PART_BYTES, Reassembler, SendQueue, type Channel } from './channels.js';
 import { LinkError } from './linkError.js';
@@ -16,9 +16,9 @@ const arrivals = (records: Buffer[]) => {
 };
 
 describe('SendQueue and Reassembler', () => {
-  it('carry every message unchanged, in order per channel', () => {
+  it('carry every message unchanged, in order per channel', async () => {
     const message = fc.record({ channel: fc.constantFrom(...CHANNELS), size: fc.integer({ min: 1, max: 3 * MAX_PART_BYTES }), fill: fc.nat(255) });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(message, { maxLength: 8 }), (messages) => {
         const queue = new SendQueue();
         for (const { channel, size, fill } of messages) queue.push(channel, new Uint8Array(size).fill(fill));
@@ -80,8 +80,8 @@ describe('RecordReader', () => {
     expect([first!.length, [...reader].length, reader.hasRecord]).toEqual([0, 32_767, false]);
   });
 
-  it('cuts any chunking of the stream into the same records', () => {
-    fc.assert(
+  it('cuts any chunking of the stream into the same records', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.uint8Array({ maxLength: 300 }), { maxLength: 10 }), fc.array(fc.integer({ min: 1, max: 50 })), (records, cuts) => {
         const stream = Buffer.concat(records.map(frameRecord));
         const reader = new RecordReader();

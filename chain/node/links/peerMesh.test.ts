@@ -80,7 +80,7 @@ async function intrude(port: number, chainId: string, keys: ValidatorKeys, certi
   const socket = connect(port, '127.0.0.1');
   const reader = new RecordReader();
   socket.write(frameRecord(noise.writeMessage(new Uint8Array(0))));
-  socket.on('data', (chunk) => {
+  socket.on('data', (chunk: Buffer) => {
     try {
       for (const record of reader.push(chunk)) {
         if (noise.done) return;

@@ -2,7 +2,7 @@
 import { readdirSync } from 'node:fs';
 import path from 'node:path';
 import { Readable } from 'node:stream';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { NodeError } from '../nodeError.js';
 import { temporaryDirectory } from '../testing/temporaryDirectory.js';
@@ -17,7 +17,7 @@ it('gives every record once, by key, however they are cut', async () => {
   const size = fc.integer({ min: 1, max: 80 });
   const records = fc.uniqueArray(fc.tuple(text, text), { selector: ([key]) => key, maxLength: 40, size: 'max' });
   await fc.assert(
-    fc.asyncProperty(records, fc.nat(40), fc.record({ run: size, page: size, batch: size }), async (given, at, sizes) => {
+    fc.property(records, fc.nat(40), fc.record({ run: size, page: size, batch: size }), async (given, at, sizes) => {
       const sorted = await all(inKeyOrder(Readable.from([given.slice(0, at), given.slice(at)]), path.join(directory, 'sorting'), sizes));
       expect(sorted).toEqual(given.toSorted(([a], [b]) => (a < b ? -1 : 1)));
       expect(readdirSync(directory)).toEqual([]);

@@ -2,7 +2,7 @@
 import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { settlesWithin } from '../../../api/settlesWithin.js';
 import { SparseMerkleTree } from '../../../crypto/sparseMerkleTree.js';
@@ -420,7 +420,7 @@ it('no manifest and no part that a peer makes up ends the node: each is refused 
     }
   };
   const [manifestJson, partJson] = [manifest, parts[0]!] as unknown as Json[];
-  fc.assert(
+  await fc.assert(
     fc.property(turns, wild, (where, by) => {
       isRefused(() => verifyManifest(network.genesis, changed(manifestJson!, where, by)));
       isRefused(() => verifyPart(manifest, 0, changed(partJson!, where, by)));

@@ -1,7 +1,7 @@
 // The log keeps every record it reported durable: after a torn tail, a failing disk at every call, and a rewrite; damage is told from tearing.
 import { appendFileSync, constants, readFileSync, truncateSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { fromUtf8, utf8 } from '../../../crypto/encoding.js';
 import { faultyDisk } from '../testing/faultyDisk.js';
@@ -19,9 +19,9 @@ const reopen = async (file: string): Promise<string[]> => {
 };
 
 describe('parseLog', () => {
-  it('of any prefix gives the whole frames before the cut, and calls the rest torn unless it is zeros', () => {
+  it('of any prefix gives the whole frames before the cut, and calls the rest torn unless it is zeros', async () => {
     const payloads = fc.array(fc.uint8Array({ minLength: 1, maxLength: 40 }), { maxLength: 6 });
-    fc.assert(
+    await fc.assert(
       fc.property(payloads, fc.nat(), (list, cut) => {
         const frames = list.map((payload) => encodeFrame(payload, 0));
         const whole = Buffer.concat([LOG_MAGIC, ...frames]);
@@ -34,8 +34,8 @@ describe('parseLog', () => {
     );
   });
 
-  it('never throws and never invents a record, whatever the bytes', () => {
-    fc.assert(
+  it('never throws and never invents a record, whatever the bytes', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 200 }), (bytes) => {
         expect(parseLog(Buffer.concat([LOG_MAGIC, bytes])).payloads).toEqual([]);
       }),
@@ -52,9 +52,9 @@ describe('parseLog', () => {
   const offsets = fc.oneof(fc.integer({ min: SECTOR_BYTES - HEADER_BYTES, max: SECTOR_BYTES }), fc.integer({ min: 100, max: 2 * SECTOR_BYTES }));
   const texts = fc.array(fc.integer({ min: 1, max: 1_200 }).map((length) => 'v'.repeat(length)), { minLength: 1, maxLength: 3 });
 
-  it('calls nothing damaged that a power cut leaves of the last write, whichever of its sectors were written', () => {
-    fc.assert(
-      fc.property(offsets, texts, fc.infiniteStream(fc.boolean()), (at, list, lost) => {
+  it('calls nothing damaged that a power cut leaves of the last write, whichever of its sectors were written', async () => {
+    await fc.assert(
+      fc.property(offsets, texts, fc.iterator(fc.boolean(), { minLength: Infinity }), (at, list, lost) => {
         const { bytes } = withLastWrite(at, list);
         for (let sector = 0; sector < bytes.length; sector += SECTOR_BYTES) if (lost.next().value) bytes.subarray(Math.max(at, sector), sector + SECTOR_BYTES).fill(0);
         const { tail, payloads } = parseLog(bytes);
@@ -65,8 +65,8 @@ describe('parseLog', () => {
     );
   });
 
-  it('nor a last write that ends at any byte', () => {
-    fc.assert(
+  it('nor a last write that ends at any byte', async () => {
+    await fc.assert(
       fc.property(offsets, texts, fc.oneof(fc.nat(2 * HEADER_BYTES), fc.nat()), (at, list, written) => {
         const { bytes, end } = withLastWrite(at, list);
         expect(parseLog(bytes.fill(0, at + (written % (end - at)))).tail).not.toBe('corrupt');

@@ -1,9 +1,9 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { it } from 'vitest';
 import { contentKey } from './contentKey.js';
 
-it('tells lists apart whatever they are joined to', () => {
-  fc.assert(
+it('tells lists apart whatever they are joined to', async () => {
+  await fc.assert(
     fc.property(
       fc.array(fc.string()),
       fc.array(fc.string()),

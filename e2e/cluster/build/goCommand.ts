@@ -6,11 +6,11 @@ import type { Log } from '../provider.js';
 import { secondsSince } from '../shell/eventually.js';
 import { tryCommand } from '../shell/runCommand.js';
 
-const OLDEST_GO = [1, 26] as const;
+const OLDEST_GO = [1, 27] as const;
 const SAY_SOMETHING_EVERY_MS = 15_000;
 
 export interface Go {
-  /** As `go env GOVERSION` says it: go1.26.8. */
+  /** As `go env GOVERSION` says it: go1.27.5. */
   version: string;
   platform: string;
 }

@@ -42,10 +42,10 @@ describe('binariesFor', () => {
 });
 
 it.each([
-  ['go1.26.8', true],
-  ['go1.26', true],
-  ['go1.27rc1', true],
+  ['go1.27.5', true],
+  ['go1.27', true],
+  ['go1.28rc1', true],
   ['go2.0.0', true],
-  ['go1.25.9', false],
+  ['go1.26.8', false],
   ['devel', false],
 ])('%s is new enough: %s', (version, expected) => expect(isNewEnough(version)).toBe(expected));

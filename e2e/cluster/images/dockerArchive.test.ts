@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { dockerArchive } from './dockerArchive.js';
 import { tar } from './tar.js';
@@ -22,8 +22,8 @@ describe('tar', () => {
     ]);
     expect(extract(archive, 'a/b')).toEqual(Buffer.from('x'.repeat(513)));
   });
-  it('is whole blocks, and finds every content at its place', () => {
-    fc.assert(
+  it('is whole blocks, and finds every content at its place', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.uint8Array({ maxLength: 1_100 }), { maxLength: 4 }), (contents) => {
         const archive = tar(contents.map((content, index) => ({ name: `f${index}`, content: Buffer.from(content) })));
         expect(archive.length % 512).toBe(0);

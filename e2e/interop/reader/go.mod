@@ -1,13 +1,13 @@
 module enc.metanode.io/interop/reader
 
-go 1.24.0
+go 1.27.0
 
 require (
-	github.com/secure-systems-lab/go-securesystemslib v0.9.1
-	golang.org/x/mod v0.28.0
+	github.com/secure-systems-lab/go-securesystemslib v0.11.1
+	golang.org/x/mod v0.44.0
 )
 
 require (
-	golang.org/x/crypto v0.40.0 // indirect
-	golang.org/x/sys v0.34.0 // indirect
+	golang.org/x/crypto v0.62.0 // indirect
+	golang.org/x/sys v0.51.0 // indirect
 )

@@ -1,6 +1,6 @@
 module enc.local/tools/cometbft
 
-go 1.26.8
+go 1.27.0
 
 tool github.com/cometbft/cometbft/cmd/cometbft
 

@@ -1,6 +1,6 @@
 module enc.local/tools/coredns
 
-go 1.26.0
+go 1.27.0
 
 require (
 	cloud.google.com/go/auth v0.24.1-0.20261001053825-dbc26066f70a // indirect

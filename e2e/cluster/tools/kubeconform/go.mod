@@ -1,6 +1,6 @@
 module enc.local/tools/kubeconform
 
-go 1.26.0
+go 1.27.0
 
 require (
 	github.com/hashicorp/go-cleanhttp v0.5.2 // indirect

@@ -1,6 +1,6 @@
 module enc.local/tools/kyverno
 
-go 1.26.6
+go 1.27.0
 
 require (
 	buf.build/gen/go/bufbuild/protovalidate/protocolbuffers/go v1.36.11-20260415201107-50325440f8f2.1 // indirect
