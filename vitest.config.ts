@@ -3,6 +3,9 @@ import { defineConfig } from 'vitest/config';
 
 // Module mocks stay behind where files share a process, so the few files that mock modules have one each.
 const mocking = ['cli/enc/*Command.test.ts', 'cli/enc/testAgainstCluster.test.ts', 'crypto/blsFallback.test.ts', 'crypto/sodium.test.ts', 'policy/ruleIndex.test.ts'];
+// So have those that count timers: one that an earlier file left behind sets itself again, on the faked clock.
+const countingTimers = ['chain/inflow', 'chain/node/snapshot/snapshotPeers', 'operator/agent/quoteWatch', 'operator/enforcement/enforcementWatch', 'operator/resolver/serviceTable', 'webhooks/recordVerdict'];
+const isolated = [...mocking, ...countingTimers.map((name) => `${name}.test.ts`)];
 const everywhere = ['api', 'crypto', 'receipts', 'policy', 'chain', 'kube', 'operator', 'webhooks', 'services', 'cli', 'e2e', 'bench', 'scripts', 'model'];
 const setupFiles = ['scripts/testSetup.ts'];
 
@@ -15,7 +18,7 @@ export default defineConfig({
           name: 'unit',
           setupFiles,
           include: everywhere.map((folder) => `${folder}/**/*.test.ts`),
-          exclude: ['**/*.integration.test.ts', 'e2e/addons/**', 'e2e/cases/**', 'e2e/image/**', 'e2e/mainnet/**', 'node_modules/**', ...mocking],
+          exclude: ['**/*.integration.test.ts', 'e2e/addons/**', 'e2e/cases/**', 'e2e/image/**', 'e2e/mainnet/**', 'node_modules/**', ...isolated],
           // One process for many files: loading every module anew for each file took longer than the tests.
           isolate: false,
           testTimeout: 20_000,
@@ -23,7 +26,7 @@ export default defineConfig({
           provide: { fuzzSeconds: Number(process.env['FUZZ_SECONDS'] ?? 0) },
         },
       },
-      { test: { name: 'unit-mocked', setupFiles, include: mocking, testTimeout: 20_000 } },
+      { test: { name: 'unit-isolated', setupFiles, include: isolated, testTimeout: 20_000 } },
       {
         test: {
           name: 'integration',
