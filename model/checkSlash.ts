@@ -2,7 +2,6 @@
 import { runQuint } from './quint.js';
 
 const INVARIANTS = ['conserved', 'escrowIsWhatIsDisputed', 'nothingBelowZero', 'paidOnce', 'honestGetFinalOnly', 'leavesSlowly'];
-const WITNESSES = ['wasReversed', 'wasPaidOut'];
 const BUGS: Readonly<Record<string, string>> = {
   earlyRelease: 'leavesSlowly',
   seizeTwice: 'escrowIsWhatIsDisputed',
@@ -12,7 +11,7 @@ const BUGS: Readonly<Record<string, string>> = {
 
 /** Invariants of the module that a trace broke. */
 async function brokenIn(module: string, { samples, seed = 1 }: { samples: number; seed?: number }): Promise<string[]> {
-  const { broken } = await runQuint({ file: 'slash.qnt', module, seed, samples, steps: 25, invariants: INVARIANTS, witnesses: WITNESSES });
+  const { broken } = await runQuint({ file: 'slash.qnt', module, seed, samples, steps: 25, invariants: INVARIANTS });
   return broken;
 }
 

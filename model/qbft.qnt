@@ -435,7 +435,7 @@ module qbft {
     VALIDATORS.powerset().filter(b => b.size() >= QUORUM).forall(b => a.intersect(b).size() > F))
 
   // Worth reaching
-  val someoneDecided: bool = correct.exists(v => nodes.get(v).decided != NONE)
-  val decidedLater: bool = correct.exists(v => nodes.get(v).decided != NONE and nodes.get(v).round > 0)
-  val carriedOver: bool = correctMessages.exists(m => match m { | ProposalMessage(p) => p.round > 0 and p.prepares != Set() | _ => false })
+  observation someoneDecided = correct.exists(v => nodes.get(v).decided != NONE)
+  observation decidedLater = correct.exists(v => nodes.get(v).decided != NONE and nodes.get(v).round > 0)
+  observation carriedOver = correctMessages.exists(m => match m { | ProposalMessage(p) => p.round > 0 and p.prepares != Set() | _ => false })
 }

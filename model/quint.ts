@@ -5,7 +5,6 @@ import path from 'node:path';
 
 const MODELS = path.join(import.meta.dirname, '../../model');
 const INVARIANTS = ['agreement', 'preparedConsistent', 'lockKept', 'noContradiction', 'preparedTold', 'proposalsJustified', 'quorumsIntersect'];
-const WITNESSES = ['someoneDecided', 'decidedLater', 'carriedOver'];
 
 export interface QuintRun {
   /** In model/; of consensus unless given. */
@@ -18,8 +17,6 @@ export interface QuintRun {
   tracesTo?: { folder: string; traces: number };
   /** Two at least, or Quint does not name the broken one; all unless given. */
   invariants?: string[];
-  /** How often traces came to these states; of consensus unless given. */
-  witnesses?: string[];
 }
 export interface QuintResult {
   /** Names of the invariants that a trace broke. */
@@ -27,8 +24,8 @@ export interface QuintResult {
   output: string;
 }
 
-/** Rejects when Quint did not end by itself with a verdict. */
-export function runQuint({ module, seed, samples, steps, tracesTo, file = 'mutants.qnt', invariants = INVARIANTS, witnesses = WITNESSES }: QuintRun): Promise<QuintResult> {
+/** Rejects when Quint did not end by itself with a verdict. It is none if nothing broke, but no trace reached one of the model's observations. */
+export function runQuint({ module, seed, samples, steps, tracesTo, file = 'mutants.qnt', invariants = INVARIANTS }: QuintRun): Promise<QuintResult> {
   const args = [
     createRequire(import.meta.url).resolve('@informalsystems/quint/dist/src/cli.js'),
     'run',
@@ -43,8 +40,6 @@ export function runQuint({ module, seed, samples, steps, tracesTo, file = 'mutan
     '--verbosity=1',
     '--invariants',
     ...invariants,
-    '--witnesses',
-    ...witnesses,
   );
   if (tracesTo) args.push(`--out-itf=${path.join(tracesTo.folder, `${module}_{seq}.itf.json`)}`, `--n-traces=${tracesTo.traces}`);
   return new Promise((resolve, reject) => {

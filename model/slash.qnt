@@ -120,8 +120,8 @@ module slash {
   // Who leaves can still be punished for as long as an appeal may take.
   val leavesSlowly = leaving > 0 implies leavesAt - askedAt >= APPEAL_DAYS
 
-  val wasReversed = penalties.keys().exists(id => penalties.get(id).state == "Reversed")
-  val wasPaidOut = penalties.keys().exists(id => penalties.get(id).state == "Final")
+  observation wasReversed = penalties.keys().exists(id => penalties.get(id).state == "Reversed")
+  observation wasPaidOut = penalties.keys().exists(id => penalties.get(id).state == "Final")
 }
 
 module right { import slash(BUG = "none").* }
