@@ -2,7 +2,7 @@
 import { existsSync, mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { providerContext } from '../cluster/config.js';
-import { installedInUsr, withLibraries } from '../cluster/images/hostFiles.js';
+import { withLibraries } from '../cluster/images/hostFiles.js';
 import { tar } from '../cluster/images/tar.js';
 import { ensureRootFileSystem } from '../cluster/kind/nodeImage.js';
 import { aptInstall } from '../cluster/shell/aptInstall.js';
@@ -28,7 +28,8 @@ export class Buildah {
     const node = realpathSync(process.execPath);
     const npm = path.resolve(realpathSync((await runCommand('which', ['npm'], { environment: process.env })).trim()), '../..');
     const links = ['npm', 'npx'].map((name) => ({ name: `usr/bin/${name}`, content: Buffer.alloc(0), link: `/opt/npm/bin/${name}-cli.js` }));
-    const inUsr = installedInUsr(await withLibraries([node]), node, 'node').filter(({ name }) => /^usr\/(?:bin|lib)\/[^/]+$/.test(name));
+    // The loader looks in /usr/lib last: only for what the base lacks, as libatomic.
+    const inUsr = (await withLibraries([node])).map((file) => ({ ...file, name: file.name === node.slice(1) ? 'usr/bin/node' : `usr/lib/${path.basename(file.name)}` }));
     const registry = (await runCommand('npm', ['config', 'get', 'registry'], { environment: process.env })).trim();
     const container = await this.#run('from', 'scratch');
     for (const archive of [await ensureRootFileSystem(context), this.#file('node.tar', tar([...inUsr, ...links]))]) await this.#run('add', container, archive, '/');

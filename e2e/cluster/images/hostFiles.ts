@@ -31,12 +31,14 @@ export async function withLibraries(files: readonly string[]): Promise<TarFile[]
 /** Libraries are found by the name that the loader looks for: that name gets the content. */
 const isLibrary = (file: string): boolean => /\.so(\.|$)/.test(file) || path.basename(file).startsWith('ld-');
 
-/** The layer with a program of it in /usr/bin. Libraries of its own installation, as conda's, are looked for in ../lib from where it is: they move with it. */
+/** Where the loader looks without /etc/ld.so.cache, which a layer does not have. */
+const SEARCHED = /^(?:usr\/)?lib(?:64|\/\w+-linux-gnu)?\/[^/]+$/;
+
+/** The layer of a program and its libraries, with the program in /usr/bin. Libraries that the loader would not find, as those of conda or of a compiler in /opt, are in /usr/lib. */
 export function installedInUsr(layer: readonly TarFile[], program: string, name: string): TarFile[] {
-  const own = path.join(program, '../../lib/').slice(1);
   const place = (file: string): string => {
     if (file === program.slice(1)) return `usr/bin/${name}`;
-    return own !== 'lib/' && file.startsWith(own) ? `usr/lib/${file.slice(own.length)}` : file;
+    return SEARCHED.test(file) ? file : `usr/lib/${path.basename(file)}`;
   };
   return [...new Map(layer.map((file) => [place(path.normalize(file.name)), file]))].map(([moved, file]) => ({ ...file, name: moved }));
 }
