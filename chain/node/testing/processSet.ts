@@ -11,7 +11,6 @@ import type { Genesis } from '../../types.js';
 import type { NodeStatus } from '../api/context.js';
 import { homeFiles, type NodeFile } from '../config.js';
 import { PeerMesh, type MeshHandlers } from '../links/peerMesh.js';
-import { chartEnvironment } from './config.js';
 import { freePorts } from './freePorts.js';
 
 const here = path.dirname(fileURLToPath(import.meta.url));
@@ -109,14 +108,18 @@ export class ProcessSet {
     return JSON.parse(readFileSync(path.join(this.dataDir, 'keys', `${name}.key`), 'utf8')) as { publicKey: string; privateKey: string };
   }
 
+  /** By the command itself, as a user does. */
   start(...indices: number[]): void {
-    this.startWith([], ...indices);
+    this.#start([BPCI], indices);
   }
   /** With flags for Node. */
   startWith(nodeFlags: readonly string[], ...indices: number[]): void {
+    this.#start([process.execPath, ...nodeFlags, BPCI], indices);
+  }
+  #start([program, ...flags]: readonly string[], indices: number[]): void {
     for (const index of indices) {
       const log = openSync(this.logFile(index), 'w');
-      this.#children.set(index, spawn(process.execPath, [...nodeFlags, BPCI, 'start', '--home', this.home(index)], { stdio: ['ignore', log, log], env: chartEnvironment() }));
+      this.#children.set(index, spawn(program!, [...flags, 'start', '--home', this.home(index)], { stdio: ['ignore', log, log] }));
       closeSync(log);
     }
   }
