@@ -11,6 +11,7 @@ import type { Genesis } from '../../types.js';
 import type { NodeStatus } from '../api/context.js';
 import { homeFiles, type NodeFile } from '../config.js';
 import { PeerMesh, type MeshHandlers } from '../links/peerMesh.js';
+import { chartEnvironment } from './config.js';
 import { freePorts } from './freePorts.js';
 
 const here = path.dirname(fileURLToPath(import.meta.url));
@@ -119,7 +120,7 @@ export class ProcessSet {
   #start([program, ...flags]: readonly string[], indices: number[]): void {
     for (const index of indices) {
       const log = openSync(this.logFile(index), 'w');
-      this.#children.set(index, spawn(program!, [...flags, 'start', '--home', this.home(index)], { stdio: ['ignore', log, log] }));
+      this.#children.set(index, spawn(program!, [...flags, 'start', '--home', this.home(index)], { stdio: ['ignore', log, log], env: chartEnvironment() }));
       closeSync(log);
     }
   }
