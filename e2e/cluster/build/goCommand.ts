@@ -35,7 +35,7 @@ export async function requireGo(): Promise<Go> {
   return go;
 }
 
-/** Go runs a compiler on each core. Where there is room, these collect their garbage only near a limit; without debug information too, a build takes a quarter less time. */
+/** Go runs a compiler on each core. Where there is room, these collect their garbage only near a limit; without debug information too, a build took 9 and 25 % less time in two trials. */
 function compilerMemory(): NodeJS.ProcessEnv {
   return process.availableMemory() / availableParallelism() >= 3 * 2 ** 30 ? { GOGC: 'off', GOMEMLIMIT: '2GiB' } : {};
 }
