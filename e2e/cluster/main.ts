@@ -58,7 +58,7 @@ function commands(): Command {
   program
     .command('build')
     .description('build the programs (and, without --only, the images) into the cache')
-    .option('--only <names...>', 'control-plane, integration, cluster, node, services, or programs by name')
+    .option('--only <names...>', 'control-plane, integration, cluster, node, services, kind-tests, or programs by name')
     .action(async ({ only }: { only?: string[] }, command: Command) => {
       const context = { ...contextOf(command), assets: readClusterConfig().assets };
       const names = binariesFor(only);

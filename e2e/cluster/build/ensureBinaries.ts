@@ -1,7 +1,6 @@
 // Gives the paths of Kubernetes programs: from KUBEBUILDER_ASSETS, from the cache, or built now.
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import path from 'node:path';
-import { clusterSources } from '../clusterSources.js';
 import { ClusterError } from '../clusterError.js';
 import type { ProviderContext } from '../provider.js';
 import { exclusively } from '../shell/exclusively.js';
@@ -9,7 +8,7 @@ import { secondsSince } from '../shell/eventually.js';
 import { contentKey } from './contentKey.js';
 import { goBuild, requireGo, type Go } from './goCommand.js';
 import { keepManifests } from './keepManifests.js';
-import { pinnedVersion, toolOf, type Tool } from './tools.js';
+import { moduleFolder, pinnedVersion, toolOf, type Tool } from './tools.js';
 
 export type BuildContext = Pick<ProviderContext, 'cacheDir' | 'log'> & { assets?: string };
 
@@ -28,12 +27,12 @@ function linkFlags(tool: Tool, version: string): string {
 }
 
 function recipeOf(tool: Tool, go: Go, cacheDir: string): Recipe {
-  const folder = path.join(clusterSources, 'tools', tool.name);
+  const folder = moduleFolder(tool);
   const goMod = readFileSync(path.join(folder, 'go.mod'), 'utf8');
   const version = pinnedVersion(goMod, tool.module);
-  if (!version) throw new ClusterError('build-failed', `tools/${tool.name}/go.mod does not require ${tool.module}`);
+  if (!version) throw new ClusterError('build-failed', `${folder}/go.mod does not require ${tool.module}`);
   const ldflags = linkFlags(tool, version);
-  const sources = ['go.mod', 'go.sum', 'main.go'].map((file) => path.join(folder, file)).filter((file) => existsSync(file));
+  const sources = ['go.mod', 'go.sum', `${tool.name}/main.go`].map((file) => path.join(folder, file)).filter((file) => existsSync(file));
   const key = contentKey([...sources.map((file) => readFileSync(file, 'utf8')), 'CGO_ENABLED=0', ldflags, go.version, go.platform]);
   return { tool, folder, ldflags, into: path.join(cacheDir, 'bin', `${tool.name}-${version}-${key}`) };
 }

@@ -7,7 +7,8 @@ import type { Log } from '../provider.js';
 import { secondsSince } from '../shell/eventually.js';
 import { tryCommand } from '../shell/runCommand.js';
 
-const OLDEST_GO = [1, 27] as const;
+/** As tools/go.mod asks. */
+const OLDEST_GO = '1.27.4';
 const SAY_SOMETHING_EVERY_MS = 15_000;
 
 export interface Go {
@@ -17,16 +18,16 @@ export interface Go {
 }
 
 export function isNewEnough(version: string): boolean {
-  const [, major = 0, minor = 0] = /^go(\d+)\.(\d+)/.exec(version)?.map(Number) ?? [];
-  return major > OLDEST_GO[0] || (major === OLDEST_GO[0] && minor >= OLDEST_GO[1]);
+  const [, numbers = '0'] = /^go([\d.]+)/.exec(version) ?? [];
+  return numbers.localeCompare(OLDEST_GO, 'en', { numeric: true }) >= 0;
 }
 
 /** The Go of the PATH, or one line that says what is lacking. */
 export async function findGo(): Promise<Go | string> {
   const { code, stdout } = await tryCommand('go', ['env', 'GOVERSION', 'GOOS', 'GOARCH'], { environment: goEnvironment() });
-  if (code !== 0) return `no Go in the PATH (${OLDEST_GO.join('.')} or newer builds the Kubernetes programs)`;
+  if (code !== 0) return `no Go in the PATH (${OLDEST_GO} or newer builds the Kubernetes programs)`;
   const [version = '', system = '', architecture = ''] = stdout.trim().split('\n');
-  return isNewEnough(version) ? { version, platform: `${system}/${architecture}` } : `${version} is older than ${OLDEST_GO.join('.')}`;
+  return isNewEnough(version) ? { version, platform: `${system}/${architecture}` } : `${version} is older than ${OLDEST_GO}`;
 }
 
 export async function requireGo(): Promise<Go> {

@@ -1,9 +1,8 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { clusterSources } from '../clusterSources.js';
 import { isNewEnough } from './goCommand.js';
-import { binariesFor, clusterBinaries, nodeBinaries, pinnedVersion, toolOf, tools } from './tools.js';
+import { binariesFor, clusterBinaries, moduleFolder, nodeBinaries, pinnedVersion, toolOf, tools } from './tools.js';
 
 describe('pinnedVersion', () => {
   const goMod =
@@ -15,14 +14,11 @@ describe('pinnedVersion', () => {
     ['a prefix of a module', 'a.example/', undefined],
   ])('%s', (_, module, version) => expect(pinnedVersion(goMod, module)).toBe(version));
 
-  it.each(tools.map(({ name, module, binaries }) => [name, module, binaries] as const))(
-    '%s is pinned and names its programs',
-    (name, module, binaries) => {
-      const committed = readFileSync(path.join(clusterSources, 'tools', name, 'go.mod'), 'utf8');
-      expect(pinnedVersion(committed, module)).toMatch(/^v\d+\.\d+\.\d+$/);
-      for (const program of Object.values(binaries)) expect(committed).toContain(`tool ${program}`);
-    },
-  );
+  it.each(tools)('$name is pinned and names its programs', (tool) => {
+    const committed = readFileSync(path.join(moduleFolder(tool), 'go.mod'), 'utf8');
+    expect(pinnedVersion(committed, tool.module)).toMatch(/^v\d+\.\d+\.\d+$/);
+    for (const program of Object.values(tool.binaries)) expect(committed).toMatch(new RegExp(`^(?:tool |\t)${RegExp.escape(program)}$`, 'm'));
+  });
 });
 
 it('a Kubernetes program is told its version at link time', () => {
@@ -43,7 +39,10 @@ describe('binariesFor', () => {
 
 it.each([
   ['go1.27.5', true],
-  ['go1.27', true],
+  ['go1.27.4', true],
+  ['go1.27.10', true],
+  ['go1.27.3', false],
+  ['go1.27', false],
   ['go1.28rc1', true],
   ['go2.0.0', true],
   ['go1.26.8', false],

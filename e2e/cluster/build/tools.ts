@@ -1,9 +1,13 @@
-// The programs that are built from Go modules: where each is, and how its version gets into it. Versions are pinned by tools/<tool>/go.mod alone.
+// The programs that are built from Go modules: where each is, and how its version gets into it. Versions are pinned by tools/go.mod, those of peers by their own.
+import path from 'node:path';
 import { ClusterError } from '../clusterError.js';
+import { clusterSources } from '../clusterSources.js';
 
 export interface Tool {
-  /** Folder under tools/ with the go.mod and go.sum, and a main.go where the module has no program. */
+  /** Also the folder under tools/ with a main.go, where the module has no program. */
   name: string;
+  /** A peer of a benchmark has its go.mod in that folder, so that it is built with the libraries of its release. */
+  isPeer?: true;
   /** The module whose pinned version is the program's version. */
   module: string;
   /** Binary name → package. */
@@ -14,7 +18,7 @@ export interface Tool {
   manifests?: { under: string; files: string[]; keptAs: string };
 }
 
-const kubernetesCommands = ['kube-apiserver', 'kubectl', 'kube-controller-manager', 'kube-scheduler', 'kubelet', 'kube-proxy'];
+const kubernetesCommands = ['kube-apiserver', 'kubectl', 'kube-controller-manager', 'kube-scheduler', 'kubelet', 'kube-proxy', 'kubeadm'];
 
 const containerdCommands = ['containerd', 'containerd-shim-runc-v2', 'ctr'];
 
@@ -59,17 +63,17 @@ export const tools: readonly Tool[] = [
     linkVersion: (version) => [`helm.sh/helm/v4/internal/version.version=${version}`],
   },
   // Only for comparing with: bench/admission.
-  { name: 'kyverno', module: 'github.com/kyverno/kyverno', binaries: { kyverno: 'github.com/kyverno/kyverno/cmd/kyverno' }, linkVersion: () => [] },
+  { name: 'kyverno', isPeer: true, module: 'github.com/kyverno/kyverno', binaries: { kyverno: 'github.com/kyverno/kyverno/cmd/kyverno' }, linkVersion: () => [] },
   { name: 'kind', module: 'sigs.k8s.io/kind', binaries: { kind: 'sigs.k8s.io/kind' }, linkVersion: () => [] },
   // Measured beside our chain (bench/consensus).
   {
     name: 'cometbft',
+    isPeer: true,
     module: 'github.com/cometbft/cometbft',
     binaries: { cometbft: 'github.com/cometbft/cometbft/cmd/cometbft' },
     linkVersion: () => [],
   },
   // What a kind node image is made of, apart from the Kubernetes programs above; the last two serve a local cluster as well.
-  { name: 'kubeadm', module: 'k8s.io/kubernetes', binaries: { kubeadm: 'k8s.io/kubernetes/cmd/kubeadm' }, linkVersion: kubernetesVersion },
   {
     name: 'containerd',
     module: 'github.com/containerd/containerd/v2',
@@ -119,6 +123,11 @@ export const clusterBinaries = [...controlPlaneBinaries, 'kube-controller-manage
 export const nodeBinaries = ['kubelet', 'kube-proxy', 'kube-router'];
 /** What gives a real node's pods names. */
 export const serviceBinaries = ['coredns'];
+/** What the cases on kind need beyond a local cluster. */
+const kindTestBinaries = ['kind', 'kubeadm', ...containerdCommands, ...serviceBinaries, 'helm4', 'cert-manager', 'metrics-server'];
+
+/** Where its go.mod and go.sum are. */
+export const moduleFolder = ({ name, isPeer }: Tool): string => path.join(clusterSources, 'tools', isPeer ? name : '');
 
 export const toolOf = (binary: string): Tool | undefined => tools.find(({ binaries }) => binary in binaries);
 
@@ -130,6 +139,7 @@ export function binariesFor(only: readonly string[] | undefined): string[] {
     cluster: clusterBinaries,
     node: nodeBinaries,
     services: serviceBinaries,
+    'kind-tests': kindTestBinaries,
   };
   const names = (only ?? ['cluster', 'node']).flatMap((name) => groups[name] ?? [name]);
   const unknown = names.find((name) => !toolOf(name));

@@ -3,6 +3,7 @@ import { copyFileSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFile
 import path from 'node:path';
 import { contentKey } from '../build/contentKey.js';
 import { ensureBinaries, type BuildContext } from '../build/ensureBinaries.js';
+import { moduleFolder, toolOf } from '../build/tools.js';
 import { clusterSources } from '../clusterSources.js';
 import { ClusterError } from '../clusterError.js';
 import { goEnvironment } from '../config.js';
@@ -87,7 +88,7 @@ export async function ensureRootFileSystem({ cacheDir, log }: Pick<BuildContext,
 
 /** kind's own files for a node, out of its module. */
 async function kindFiles(): Promise<string> {
-  const folder = path.join(clusterSources, 'tools/kind');
+  const folder = moduleFolder(toolOf('kind')!);
   const environment = goEnvironment();
   await runCommand('go', ['mod', 'download', 'sigs.k8s.io/kind'], { cwd: folder, environment, timeoutMs: 300_000 });
   return path.join((await runCommand('go', ['list', '-m', '-f', '{{.Dir}}', 'sigs.k8s.io/kind'], { cwd: folder, environment })).trim(), 'images/base/files');
