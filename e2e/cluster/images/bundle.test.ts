@@ -27,6 +27,11 @@ it('bpci makes a network', () => {
   expect(readdirSync(path.join(app, 'network'))).toContain('genesis.json');
 }, 30_000);
 
+it("takes Node's own modules without importing them", () => {
+  const chunks = path.join(app, 'dist/cli/chunks');
+  expect(readdirSync(chunks).flatMap((name) => readFileSync(path.join(chunks, name), 'utf8').match(/^import .*"node:.*/gm) ?? [])).toEqual([]);
+});
+
 it('is the same each time, in ASCII, and says nothing of where it was made', async () => {
   const again = await bundlePrograms(path.join(checkout, 'dist'));
   const faulty = again.filter(({ name, content }) => !content.equals(readFileSync(path.join(app, 'dist', name))) || content.includes(`${checkout}/`) || !isAscii(content));

@@ -7,6 +7,13 @@ const PROGRAMS = ['cli/bpci', 'cli/enc-cluster'];
 /** Found in node_modules when a program runs, as is whatever it loads by createRequire: one is native, one only for kubeconfigs with plugins, and one reads its large tables of encodings only on demand. */
 const EXTERNAL = ['lmdb', '@kubernetes/client-node', 'iconv-lite'];
 
+/** An `import` of one of Node's own modules reads all its exports, and so loads some thirty modules that nothing here uses. */
+function withoutBuiltinImports(code: string): string {
+  return code.replace(/^import (\w+)?(?:, )?(\{[^}]*\})? from ("node:[\w/]+");$/gm, (_, whole: string | undefined, members: string | undefined, module: string) =>
+    [whole, members?.replaceAll(' as ', ': ')].flatMap((bound) => (bound ? `const ${bound} = globalThis.process.getBuiltinModule(${module});` : [])).join(' '),
+  );
+}
+
 /** Of what is compiled in `dist`; by their names there. The programs' own files are among them, and take the place of the compiled ones. Rejects on whatever the bundler warns of. */
 export async function bundlePrograms(dist: string): Promise<TarFile[]> {
   const bundle = await rolldown({
@@ -26,7 +33,7 @@ export async function bundlePrograms(dist: string): Promise<TarFile[]> {
       // V8 keeps all source text, with two bytes for each character if one is beyond Latin-1.
       charset: 'ascii',
     });
-    return output.flatMap((file) => (file.type === 'chunk' ? [{ name: file.fileName, content: Buffer.from(file.code), mode: 0o755 }] : []));
+    return output.flatMap((file) => (file.type === 'chunk' ? [{ name: file.fileName, content: Buffer.from(withoutBuiltinImports(file.code)), mode: 0o755 }] : []));
   } finally {
     await bundle.close();
   }
