@@ -5,7 +5,7 @@ const MIB = 1024 * 1024;
 const RESTING_SHARE = 0.03;
 /** V8 shrinks the young generation to less, at a collection before which little was allocated: so the first one after work may not do. */
 const SMALL_YOUNG_BYTES = 6 * MIB;
-const WORTH_BYTES = 6 * MIB;
+const WORTH_BYTES = 3 * MIB;
 /** The program stands still during a full collection, the longer the more it holds; a larger heap is left to V8, which works beside the program. */
 const MOST_OLD_BYTES = 128 * MIB;
 
@@ -14,6 +14,8 @@ export const LOOK_MS = { soon: 5_000, resting: 30_000 } as const;
 export interface Look {
   /** Processor time since the last look, as a share of one core. */
   coreShare: number;
+  /** Since the last full collection here; a start is work too. */
+  hasWorked: boolean;
   /** Pages of the young generation, and of all else in the heap. */
   youngBytes: number;
   oldBytes: number;
@@ -23,11 +25,13 @@ export interface Look {
   leastOwnBytes: number;
 }
 
-/** `minor`: of the young generation; `major`: of everything. */
-export type Collection = 'minor' | 'major';
+/** `minor`: of the young generation; `major`: of everything; `flushing`: of compiled code too, of which rest needs little, and compiles that again. */
+export type Collection = 'minor' | 'major' | 'flushing';
 
-export function decideAtRest({ coreShare, youngBytes, oldBytes, ownBytes, leastOwnBytes }: Look): { collect?: Collection; againMs: number } {
-  if (coreShare >= RESTING_SHARE) return { againMs: LOOK_MS.soon };
-  if (ownBytes - leastOwnBytes >= WORTH_BYTES && oldBytes <= MOST_OLD_BYTES) return { collect: 'major', againMs: LOOK_MS.soon };
+export const isWork = (coreShare: number): boolean => coreShare >= RESTING_SHARE;
+
+export function decideAtRest({ coreShare, hasWorked, youngBytes, oldBytes, ownBytes, leastOwnBytes }: Look): { collect?: Collection; againMs: number } {
+  if (isWork(coreShare)) return { againMs: LOOK_MS.soon };
+  if (ownBytes - leastOwnBytes >= WORTH_BYTES && oldBytes <= MOST_OLD_BYTES) return { collect: hasWorked ? 'flushing' : 'major', againMs: LOOK_MS.soon };
   return youngBytes > SMALL_YOUNG_BYTES ? { collect: 'minor', againMs: LOOK_MS.soon } : { againMs: LOOK_MS.resting };
 }

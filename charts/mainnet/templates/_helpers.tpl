@@ -136,9 +136,10 @@ livenessProbe:
   failureThreshold: 6
 {{- end }}
 
-{{/* An item of env. glibc gives buffers from this size on back when they are freed (docs/faults.md#idle-cost). */}}
+{{/* Items of env. glibc gives buffers from this size on back when they are freed, and all threads share one heap (docs/faults.md#idle-cost). */}}
 {{- define "mainnet.malloc" -}}
-{ name: MALLOC_MMAP_THRESHOLD_, value: "32768" }
+- { name: MALLOC_MMAP_THRESHOLD_, value: "32768" }
+- { name: MALLOC_ARENA_MAX, value: "1" }
 {{- end }}
 
 {{/* {root, values, component, affinity, nodeSelector}: where pods may run. Those of a component that is named are kept apart; affinity: what the chart itself asks for otherwise; nodeSelector: goes before that of the values */}}

@@ -41,7 +41,7 @@ spec:
           image: {{ include "mainnet.image" . }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
           env:
-            - {{ include "mainnet.malloc" . }}
+            {{- include "mainnet.malloc" . | nindent 12 }}
           command: [/usr/bin/node, /app/dist/cli/enc-cluster.js, agent]
           args:
             - --chain-endpoints={{ include "mainnet.endpoints" . }}
@@ -128,7 +128,7 @@ spec:
             - --keep-back={{ $tpm.resource }}
             {{- end }}
           env:
-            - {{ include "mainnet.malloc" . }}
+            {{- include "mainnet.malloc" . | nindent 12 }}
             - name: NODE_NAME
               valueFrom: { fieldRef: { fieldPath: spec.nodeName } }
           resources:

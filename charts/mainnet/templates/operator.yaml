@@ -37,7 +37,7 @@ spec:
           image: {{ include "mainnet.image" . }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
           env:
-            - {{ include "mainnet.malloc" . }}
+            {{- include "mainnet.malloc" . | nindent 12 }}
           command: [/usr/bin/node, /app/dist/cli/enc-cluster.js, operator]
           args:
             - --chain-endpoints={{ include "mainnet.endpoints" . }}

@@ -52,7 +52,7 @@ spec:
             - --from={{ . }}
             {{- end }}
           env:
-            - {{ include "mainnet.malloc" . }}
+            {{- include "mainnet.malloc" . | nindent 12 }}
             - name: POD_NAME
               valueFrom: { fieldRef: { fieldPath: metadata.name } }
           ports:

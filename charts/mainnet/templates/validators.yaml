@@ -58,7 +58,7 @@ spec:
             - --retain-blocks={{ . }}
             {{- end }}
           env:
-            - {{ include "mainnet.malloc" . }}
+            {{- include "mainnet.malloc" . | nindent 12 }}
             # For whoever runs bpci in this pod.
             - { name: BPCI_ENDPOINT, value: "http://127.0.0.1:{{ .Values.ports.api }}" }
           ports:
