@@ -187,7 +187,7 @@ nodeAgent:
   storage:
     size: 64Mi
     className: ''
-  # Memory was measured: 22 MiB for the agent on each node, at rest (docs/faults.md#idle-cost); for the one with the account, of an earlier build,
+  # Memory was measured: 25 MiB for the agent on each node, at rest (docs/faults.md#idle-cost); for the one with the account, of an earlier build,
   # see docs/performance.md#the-whole-path.
   resources:
     requests: { cpu: 20m, memory: 128Mi }
