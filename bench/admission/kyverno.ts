@@ -3,9 +3,9 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { closeSync, openSync } from 'node:fs';
 import path from 'node:path';
 import { ensureBinaries } from '../../e2e/cluster/build/ensureBinaries.js';
-import { clusterSources } from '../../e2e/cluster/clusterSources.js';
-import { goEnvironment, programEnvironment, providerContext, readClusterConfig } from '../../e2e/cluster/config.js';
-import { runCommand } from '../../e2e/cluster/shell/runCommand.js';
+import { moduleSource } from '../../e2e/cluster/build/moduleSource.js';
+import { toolOf } from '../../e2e/cluster/build/tools.js';
+import { programEnvironment, providerContext, readClusterConfig } from '../../e2e/cluster/config.js';
 import { must, type Kubectl } from '../../e2e/stack/kubectl.js';
 import { until } from '../../chain/node/testing/processSet.js';
 import { kyvernoPolicy } from './rules.js';
@@ -14,13 +14,6 @@ import type { PodClient } from './load.js';
 const SYSTEM = 'kyverno';
 const CRDS = ['kyverno', 'policies.kyverno.io', 'policyreport', 'reports'];
 
-/** Where the pinned module is unpacked: its CRDs are applied from there. */
-async function moduleFolder(): Promise<string> {
-  const folder = path.join(clusterSources, 'tools', 'kyverno');
-  const folderOf = await runCommand('go', ['list', '-m', '-f', '{{.Dir}}', 'github.com/kyverno/kyverno'], { cwd: folder, environment: goEnvironment() });
-  return folderOf.trim();
-}
-
 export interface Kyverno {
   pid: number;
   stop(): Promise<void>;
@@ -28,7 +21,7 @@ export interface Kyverno {
 
 export async function startKyverno(kubectl: Kubectl, { kubeconfig, folder, port, pods, log }: { kubeconfig: string; folder: string; port: number; pods: PodClient; log: (text: string) => void }): Promise<Kyverno> {
   const { kyverno } = await ensureBinaries(['kyverno'], { ...providerContext({ log }, readClusterConfig()), log });
-  const source = await moduleFolder();
+  const source = await moduleSource(toolOf('kyverno')!);
   await must(kubectl, ['create', 'namespace', SYSTEM]);
   await must(kubectl, ['apply', '--server-side', ...CRDS.flatMap((group) => ['-f', path.join(source, 'config/crds', group)])]);
   await until('Kyverno’s kinds to be served', async () => (await kubectl(['get', 'validatingpolicies.policies.kyverno.io'])).code === 0);

@@ -47,7 +47,7 @@ async function build(binary: string, { tool, folder, ldflags, into }: Recipe, { 
     const unfinished = path.join(into, `.${binary}.${process.pid}`);
     log(`building ${binary} (${path.basename(into)})`);
     try {
-      await keepManifests(tool, folder, into);
+      await keepManifests(tool, into);
       await goBuild(binary, folder, ['-ldflags', ldflags, '-o', unfinished, tool.binaries[binary]!], log);
       renameSync(unfinished, target);
     } finally {

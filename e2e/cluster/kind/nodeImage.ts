@@ -3,10 +3,10 @@ import { copyFileSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFile
 import path from 'node:path';
 import { contentKey } from '../build/contentKey.js';
 import { ensureBinaries, type BuildContext } from '../build/ensureBinaries.js';
-import { moduleFolder, toolOf } from '../build/tools.js';
+import { moduleSource } from '../build/moduleSource.js';
+import { toolOf } from '../build/tools.js';
 import { clusterSources } from '../clusterSources.js';
 import { ClusterError } from '../clusterError.js';
-import { goEnvironment } from '../config.js';
 import { imageArchive } from '../images/dockerArchive.js';
 import { ensureImages, type ImageArchive } from '../images/ensureImages.js';
 import { withLibraries } from '../images/hostFiles.js';
@@ -87,12 +87,7 @@ export async function ensureRootFileSystem({ cacheDir, log }: Pick<BuildContext,
 }
 
 /** kind's own files for a node, out of its module. */
-async function kindFiles(): Promise<string> {
-  const folder = moduleFolder(toolOf('kind')!);
-  const environment = goEnvironment();
-  await runCommand('go', ['mod', 'download', 'sigs.k8s.io/kind'], { cwd: folder, environment, timeoutMs: 300_000 });
-  return path.join((await runCommand('go', ['list', '-m', '-f', '{{.Dir}}', 'sigs.k8s.io/kind'], { cwd: folder, environment })).trim(), 'images/base/files');
-}
+const kindFiles = async (): Promise<string> => path.join(await moduleSource(toolOf('kind')!), 'images/base/files');
 
 const kubernetesVersion = async (kubeadm: string) => (await runCommand(kubeadm, ['version', '-o', 'short'])).trim();
 
