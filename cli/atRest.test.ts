@@ -12,7 +12,8 @@ it.each<[string, Partial<Look>, ReturnType<typeof decideAtRest>]>([
   ['nothing while it works', { coreShare: 0.2, youngBytes: 32 * MIB, ownBytes: 150 * MIB }, { againMs: LOOK_MS.soon }],
   ['the young generation while it is large', { youngBytes: 32 * MIB }, { collect: 'minor', againMs: LOOK_MS.soon }],
   ['everything when the program has grown, though the heap says nothing of it', { ownBytes: 48 * MIB }, { collect: 'major', againMs: LOOK_MS.soon }],
-  ['compiled code too when it has worked since', { hasWorked: true, ownBytes: 48 * MIB }, { collect: 'flushing', againMs: LOOK_MS.soon }],
+  ['nothing for what a few minutes of rest leave', { ownBytes: 44 * MIB }, { againMs: LOOK_MS.resting }],
+  ['compiled code too, and for less, when it has worked since', { hasWorked: true, ownBytes: 44 * MIB }, { collect: 'flushing', againMs: LOOK_MS.soon }],
   ['nothing after work that left nothing', { hasWorked: true }, { againMs: LOOK_MS.resting }],
   ['never all of a heap so large that the program would stand still for long', { youngBytes: 32 * MIB, oldBytes: 500 * MIB, ownBytes: 550 * MIB }, { collect: 'minor', againMs: LOOK_MS.soon }],
 ])('collects %s', (_, seen, step) => expect(decideAtRest({ ...resting, ...seen })).toEqual(step));

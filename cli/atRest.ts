@@ -5,7 +5,8 @@ const MIB = 1024 * 1024;
 const RESTING_SHARE = 0.03;
 /** V8 shrinks the young generation to less, at a collection before which little was allocated: so the first one after work may not do. */
 const SMALL_YOUNG_BYTES = 6 * MIB;
-const WORTH_BYTES = 3 * MIB;
+/** Growth that is worth a full collection. At rest, a validator's memory swings by 1.5 MiB and grows by one a minute; a collection costs what ten blocks do. */
+const WORTH_BYTES = { afterWork: 3 * MIB, resting: 6 * MIB };
 /** The program stands still during a full collection, the longer the more it holds; a larger heap is left to V8, which works beside the program. */
 const MOST_OLD_BYTES = 128 * MIB;
 
@@ -32,6 +33,7 @@ export const isWork = (coreShare: number): boolean => coreShare >= RESTING_SHARE
 
 export function decideAtRest({ coreShare, hasWorked, youngBytes, oldBytes, ownBytes, leastOwnBytes }: Look): { collect?: Collection; againMs: number } {
   if (isWork(coreShare)) return { againMs: LOOK_MS.soon };
-  if (ownBytes - leastOwnBytes >= WORTH_BYTES && oldBytes <= MOST_OLD_BYTES) return { collect: hasWorked ? 'flushing' : 'major', againMs: LOOK_MS.soon };
+  const worthBytes = hasWorked ? WORTH_BYTES.afterWork : WORTH_BYTES.resting;
+  if (ownBytes - leastOwnBytes >= worthBytes && oldBytes <= MOST_OLD_BYTES) return { collect: hasWorked ? 'flushing' : 'major', againMs: LOOK_MS.soon };
   return youngBytes > SMALL_YOUNG_BYTES ? { collect: 'minor', againMs: LOOK_MS.soon } : { againMs: LOOK_MS.resting };
 }
