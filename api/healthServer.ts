@@ -26,8 +26,9 @@ export function createHealthServer(health: Health, checkEveryMs = CHECK_EVERY_MS
     maxHeaderSize: MAX_HEADER_BYTES,
   };
   const listener: RequestListener = ({ method, url = '' }, response) => {
+    // Node would keep the date for the rest of the second, and wake up to drop it.
     const send = (status: number, body: string, type = 'text/plain; charset=utf-8'): void =>
-      void response.writeHead(status, { 'content-type': type }).end(body);
+      void response.writeHead(status, { 'content-type': type, date: new Date().toUTCString() }).end(body);
     if (method !== 'GET' && method !== 'HEAD') return send(405, 'use GET\n');
     switch (url.split('?')[0]) {
       case '/healthz':

@@ -32,7 +32,6 @@ import { levelAnswers, levelQuestions } from './levels/levelLinks.js';
 import { logExpired, logOperationFaults, type Logger } from './logger.js';
 import { Mempool } from './mempool.js';
 import { listenForMetrics, NodeMetrics } from './metrics.js';
-import { Moment } from './moment.js';
 import { keyUsedElsewhere, NodeError } from './nodeError.js';
 import { nodeStatus } from './nodeStatus.js';
 import { othersFaults } from './othersFaults.js';
@@ -41,6 +40,7 @@ import { Pace } from './pace.js';
 import { PeerDialogue } from './peerDialogue.js';
 import { encodePeerMessage, heightBefore } from './peerMessages.js';
 import { ProposalMaker } from './proposalMaker.js';
+import { QuietWatch } from './quietWatch.js';
 import { Roster } from './roster.js';
 import type { StateReport } from './stateReport.js';
 import { adoptInstalled } from './snapshot/installSnapshot.js';
@@ -54,9 +54,6 @@ import { ToldCondition } from './toldCondition.js';
 import { watchWithholding } from './watchWithholding.js';
 import { Withholding } from './withholding.js';
 
-const WATCH_EVERY_MS = 1_000;
-/** Without a block for so long, the height is told again and again. */
-const QUIET_MS = 3_000;
 /** Blocks. Version 0.1.0 knows a height only when told: to it the others would seem to fall behind, and the rollout that asks it would wait. */
 const TOLD_EVERY = 32;
 /** The core's names for links: no index of any set, for those move when the set changes. */
@@ -96,8 +93,7 @@ export class Validator {
   #logs: { close(): Promise<void> }[] = [];
   #lock: ExclusiveLock | undefined;
   #servers: Server[] = [];
-  #watch: NodeJS.Timeout | undefined;
-  #progress = new Moment();
+  readonly #watch = new QuietWatch(() => this.#quiet());
   #member = false;
   #failed = false;
 
@@ -122,11 +118,11 @@ export class Validator {
     const text = `${this.config.name} of chain "${this.config.genesis.chainId}" at height ${this.#chain.height}: API ${hostAndPort(api)}, metrics ${hostAndPort(metrics)}, peers ${hostAndPort(peer)}`;
     this.hooks.logger.info('listening', { height: this.#chain.height, api, metrics, peer, bls: bls.name, ...(blsFallbackReason ? { blsFallbackReason } : {}), libsodium: sodium !== undefined, fileLock: this.#lock?.fileLock, version: VERSION });
     this.#condition.report({ state: 'listening', text });
-    this.#look();
+    this.#watch.start();
   }
 
   async stop(): Promise<void> {
-    clearTimeout(this.#watch);
+    this.#watch.stop();
     await Promise.all(this.#servers.map(closeServer));
     this.#pace.stop();
     this.#gossip?.stop();
@@ -379,7 +375,7 @@ export class Validator {
     const cosignature = !this.#chain.isBeforeTrustedSet && this.#cosigner.committed(block.header, this.#chain.setAt(height).set, execution.statements);
     if (cosignature) this.#mesh.broadcast('bulk', encodePeerMessage('cosignature', cosignature));
     if (height % TOLD_EVERY === 0) this.#tellHeight();
-    this.#progress = new Moment();
+    this.#watch.blockFinal();
     this.#followSets();
     this.#snapshots.committed(isPast);
     if (!this.#sync.syncing) this.#condition.runs(height);
@@ -403,10 +399,7 @@ export class Validator {
   }
 
   /** Once a second, where no block came lately: tell the others the height, and look whether the chain stands still. Else votes and cosignatures tell it. */
-  #look(): void {
-    const quietIn = QUIET_MS - this.#progress.agoMs;
-    this.#watch = setTimeout(() => this.#look(), Math.min(QUIET_MS, Math.max(WATCH_EVERY_MS, quietIn)));
-    if (quietIn > 0) return;
+  #quiet(): void {
     this.#tellHeight();
     const { halted } = this.status();
     if (halted) this.#condition.halted(halted, this.#chain.height);
@@ -427,7 +420,7 @@ export class Validator {
       peers: this.#mesh.states().map((state) => ({ ...state, index: this.#roster.indexIn(this.#set, state.index) })).filter(({ index }) => index >= 0), // prettier-ignore
       heightOf: (index) => this.#sync.heightOf(this.#roster.numberIn(this.#set, index)!),
       syncing: this.#sync.syncing || this.#snapshots.fetching || this.#chain.isBeforeTrustedSet,
-      progress: this.#progress,
+      progress: this.#watch.progress,
       mempool: { size: this.#pool.size, bytes: this.#pool.bytes },
       withheld: this.#withholding.report(),
     });
