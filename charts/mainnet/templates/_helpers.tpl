@@ -116,21 +116,21 @@ capabilities: { drop: [ALL] }
 {{- end }}
 
 {{/*
-The name of a port: that the process is ready, and that it lives. On a busy machine it may take minutes to start, or to answer: what is killed then
+That the process is ready, and that it lives: `port` is the name of one, `readyEvery` in seconds. On a busy machine it may take minutes to start, or to answer: what is killed then
 starts again and keeps the machine busy. Probes are much of what a program at rest does, so they are few (docs/faults.md#idle-cost).
 */}}
 {{- define "mainnet.probes" -}}
 readinessProbe:
-  httpGet: { path: /readyz, port: {{ . }} }
-  periodSeconds: 5
+  httpGet: { path: /readyz, port: {{ .port }} }
+  periodSeconds: {{ .readyEvery }}
   timeoutSeconds: 4
   failureThreshold: 2
 startupProbe:
-  httpGet: { path: /healthz, port: {{ . }} }
+  httpGet: { path: /healthz, port: {{ .port }} }
   periodSeconds: 1
   failureThreshold: 300
 livenessProbe:
-  httpGet: { path: /healthz, port: {{ . }} }
+  httpGet: { path: /healthz, port: {{ .port }} }
   periodSeconds: 30
   timeoutSeconds: 30
   failureThreshold: 6

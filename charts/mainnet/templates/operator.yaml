@@ -51,7 +51,7 @@ spec:
             - {{ printf "--cluster-dns=%s" (merge (dict "namespace" (include "mainnet.dnsNamespace" . | fromJson)) .Values.networkPolicies.dns | toJson) | quote }}
           ports:
             - { name: metrics, containerPort: {{ .Values.ports.operatorMetrics }} }
-          {{- include "mainnet.probes" "metrics" | nindent 10 }}
+          {{- include "mainnet.probes" (dict "port" "metrics" "readyEvery" 10) | nindent 10 }}
           resources: {{- toYaml .Values.operator.resources | nindent 12 }}
           securityContext: {{- include "mainnet.containerSecurity" . | nindent 12 }}
           volumeMounts:

@@ -49,7 +49,7 @@ spec:
           ports:
             - { name: dns, containerPort: 21153, protocol: UDP }
             - { name: http, containerPort: 21154 }
-          {{- include "mainnet.probes" "http" | nindent 10 }}
+          {{- include "mainnet.probes" (dict "port" "http" "readyEvery" 5) | nindent 10 }}
           resources: {{- toYaml .Values.resolver.resources | nindent 12 }}
           securityContext: {{- include "mainnet.containerSecurity" . | nindent 12 }}
           volumeMounts:

@@ -66,7 +66,7 @@ spec:
             - { name: metrics, containerPort: {{ .Values.ports.metrics }} }
             - { name: peer, containerPort: {{ .Values.ports.peer }} }
           # Ready means in sync with the others: what an update waits for.
-          {{- include "mainnet.probes" "metrics" | nindent 10 }}
+          {{- include "mainnet.probes" (dict "port" "metrics" "readyEvery" 10) | nindent 10 }}
           resources: {{- toYaml .Values.validators.resources | nindent 12 }}
           securityContext: {{- include "mainnet.containerSecurity" . | nindent 12 }}
           volumeMounts:

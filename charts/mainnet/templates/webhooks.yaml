@@ -66,7 +66,7 @@ spec:
             - { name: metrics, containerPort: {{ .Values.ports.webhookMetrics }} }
           # Still answering until the API server has heard that this one goes.
           lifecycle: { preStop: { sleep: { seconds: 5 } } }
-          {{- include "mainnet.probes" "metrics" | nindent 10 }}
+          {{- include "mainnet.probes" (dict "port" "metrics" "readyEvery" 5) | nindent 10 }}
           resources: {{- toYaml .Values.webhooks.resources | nindent 12 }}
           securityContext: {{- include "mainnet.containerSecurity" . | nindent 12 }}
           volumeMounts:
