@@ -19,6 +19,14 @@ describe('encoding', () => {
   it('takes sixteen of all characters for digits', () => {
     const characters = Array.from({ length: 2 ** 16 }, (_, code) => String.fromCharCode(code));
     expect(characters.filter((one) => isHex(`0${one}`, 1) || isHex(`${one}f`, 1)).join('')).toBe('0123456789abcdef');
+    const isRead = (text: string): boolean => {
+      try {
+        return fromHex(text).length === 1;
+      } catch {
+        return false;
+      }
+    };
+    expect(characters.filter((one) => isRead(`0${one}`) || isRead(`${one}f`)).join('')).toBe('0123456789abcdef');
   });
 
   it('writes and reads hex as Node.js does, of short and long parts of an array', () => {

@@ -39,13 +39,25 @@ export function toHex(bytes: Uint8Array): string {
 /** Accepts lower-case hex without prefix only. `length` = the number of bytes that is expected. Throws CodecError. */
 export function fromHex(hex: string, length?: number): Uint8Array {
   if (typeof hex !== 'string') throw new CodecError('BadHex', `expected a hex string, got ${typeof hex}`);
-  if (hex.length % 2 === 1 || !isDigits(hex)) throw new CodecError('BadHex', `"${shorten(hex)}" is not hex: ${hexFault(hex)}`);
-  if (length !== undefined && hex.length !== 2 * length) {
-    throw new CodecError('BadLength', `"${shorten(hex)}" has ${hex.length / 2} bytes, expected ${length}`);
-  }
-  const bytes = new Uint8Array(hex.length / 2);
-  for (let i = 0; i < bytes.length; i++) bytes[i] = (digitAt(hex, 2 * i) << 4) | digitAt(hex, 2 * i + 1);
+  const bytes = decodeHex(hex);
+  if (!bytes) throw new CodecError('BadHex', `"${shorten(hex)}" is not hex: ${hexFault(hex)}`);
+  if (length !== undefined && bytes.length !== length) throw new CodecError('BadLength', `"${shorten(hex)}" has ${bytes.length} bytes, expected ${length}`);
   return bytes;
+}
+
+/** In one pass. `Uint8Array.fromHex` takes upper case too, and is slower for a hash: its result lies outside of the heap. */
+function decodeHex(text: string): Uint8Array | undefined {
+  if (text.length % 2 === 1) return undefined;
+  const count = text.length / 2;
+  const bytes = new Uint8Array(count);
+  let all = 0;
+  for (let i = 0; i < count; i++) {
+    const high = digitAt(text, 2 * i);
+    const low = digitAt(text, 2 * i + 1);
+    all |= high | low;
+    bytes[i] = (high << 4) | low;
+  }
+  return all === NO_DIGIT ? undefined : bytes;
 }
 
 function isDigits(text: string): boolean {

@@ -1,6 +1,7 @@
 // The history of one object, namespace or account: a hash chain over its receipts, whose head is ledger state, so that a list of them can be shown to be whole.
-import { concatBytes, fromHex, toHex, utf8 } from '../crypto/encoding.js';
-import { sha256 } from '../crypto/hash.js';
+import { concatBytes, fromHex, utf8 } from '../crypto/encoding.js';
+import { sha256Hex } from '../crypto/hash.js';
+import { HASH_BYTES } from './merkle/treeHash.js';
 import type { ReceiptObject, ReceiptPredicate } from './types.js';
 
 /** State record `history/<scope>`. */
@@ -13,6 +14,8 @@ export interface HistoryRecord {
 
 export const EMPTY_HISTORY: HistoryRecord = { count: 0, head: '00'.repeat(32) };
 const TAG = concatBytes(utf8('enc-history-v1'), Uint8Array.of(0));
+/** What is hashed for one step; every receipt takes about three. */
+const link = concatBytes(TAG, new Uint8Array(2 * HASH_BYTES));
 
 /** With `mark`, of the record as it was at that count. */
 export const historyKey = (scope: string, mark?: number): string => (mark === undefined ? `history/${scope}` : `historyMark/${mark}/${scope}`);
@@ -65,7 +68,9 @@ export function scopesOf(receipt: Belonging): string[] {
 
 /** `leaf` = RFC 9162 leaf hash of the receipt's statement: sha256(tag ‖ previous head ‖ leaf). */
 export function extendHistory({ count, head }: HistoryRecord, leaf: Uint8Array): HistoryRecord {
-  return { count: count + 1, head: toHex(sha256(TAG, fromHex(head, 32), leaf)) };
+  link.set(fromHex(head, HASH_BYTES), TAG.length);
+  link.set(leaf, TAG.length + HASH_BYTES);
+  return { count: count + 1, head: sha256Hex(link) };
 }
 
 /** What one receipt, by its index among those given, adds to one scope. */
