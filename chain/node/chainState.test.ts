@@ -2,7 +2,9 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { open } from 'lmdb';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { MINUTE_MS } from '../../api/durations.js';
+import { cachedMiB } from '../../bench/processFigures.js';
 import { headerHash } from '../../receipts/headerHash.js';
 import type { FinalisedBlock } from '../types.js';
 import { ChainState } from './chainState.js';
@@ -14,7 +16,9 @@ import { testCertificate, testChain, testReport, testTransaction } from './testi
 const network = testChain(4);
 
 async function grown(directory: string, sizes: number[]): Promise<ChainState> {
-  const chain = await ChainState.open(directory, network.genesis);
+  return grow(await ChainState.open(directory, network.genesis), sizes);
+}
+async function grow(chain: ChainState, sizes: number[]): Promise<ChainState> {
   for (const size of sizes) {
     const transactions = Array.from({ length: size }, (_, i) => testReport(network, `w${i}`));
     const executed = chain.build(transactions, chain.header.timestamp + 5, 1);
@@ -40,6 +44,22 @@ describe('ChainState', () => {
     expect(await replayChain(network.genesis, blocks)).toEqual({ height: 3, transactions: 23, stateRoot: header.stateRoot, logSize: 23, logRoot: header.logRoot });
     await again.store.close();
     await other.store.close();
+  });
+
+  it('lets go of the pages of its store with an empty block, once a minute at most', async () => {
+    vi.useFakeTimers({ toFake: ['performance'] });
+    onTestFinished(() => void vi.useRealTimers());
+    const directory = temporaryDirectory();
+    const chain = await grown(directory, [300]);
+    const isResidentAfter = async (size: number): Promise<boolean> => {
+      blocksOf(chain);
+      await grow(chain, [size]);
+      return cachedMiB(process.pid, `${path.basename(directory)}/data.mdb`) > 0.3;
+    };
+    const early = await isResidentAfter(0);
+    vi.advanceTimersByTime(MINUTE_MS);
+    expect({ early, atWork: await isResidentAfter(1), atRest: await isResidentAfter(0), again: await isResidentAfter(0) }).toEqual({ early: true, atWork: true, atRest: false, again: true });
+    await chain.store.close();
   });
 
   const later = ({ header, certificate }: StoredHeader): StoredHeader => ({ header: { ...header, timestamp: header.timestamp + 1 }, certificate });

@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { open, type Database, type Key, type RootDatabase } from 'lmdb';
+import { MINUTE_MS } from '../../../api/durations.js';
 import { reasonOf } from '../../../api/reasonOf.js';
 import { holdingExit } from '../../../api/safeExit.js';
 import { fromHex } from '../../../crypto/encoding.js';
@@ -16,6 +17,7 @@ import type { FinalisedBlock, TransactionResult } from '../../types.js';
 import { NodeError } from '../nodeError.js';
 import type { SnapshotManifest, StateRecord } from '../snapshot/manifest.js';
 import { LogTables } from './logTables.js';
+import { releaseMappedPages } from './mappedPages.js';
 import { putLast } from './putLast.js';
 import { keyOfText, textOfKey } from './storeKeys.js';
 import { corruptStore, markOpened, markOpening, mustHaveAccess, mustHaveRoom, refuseDamagedStore } from './storeProbe.js';
@@ -23,6 +25,8 @@ import { corruptStore, markOpened, markOpening, mustHaveAccess, mustHaveRoom, re
 const STORE_VERSION = 1;
 const WAIT_FOR_REASON_MS = 1_000;
 const READERS_CHECKED_EVERY = 16;
+/** What every block reads has to be mapped again each time. */
+const RELEASED_EVERY_MS = MINUTE_MS;
 
 export interface StoredHeader {
   header: BlockHeader;
@@ -87,6 +91,7 @@ export class BlockStore {
   #log: ReceiptLog | undefined;
   /** Everybody who follows the chain asks for it. */
   #latest: FinalisedBlock | undefined;
+  #releasedAt = performance.now();
 
   private constructor(
     private readonly directory: string,
@@ -326,6 +331,14 @@ export class BlockStore {
       if (votes !== undefined) void this.#meta.put('votes', votes);
     });
     this.#latest = block;
+    if (transactions.length === 0) this.#releasePages();
+  }
+
+  /** Only while nothing is asked of the chain: after much work it takes long. */
+  #releasePages(): void {
+    if (performance.now() - this.#releasedAt < RELEASED_EVERY_MS) return;
+    this.#releasedAt = performance.now();
+    releaseMappedPages(path.join(this.directory, 'data.mdb'));
   }
 
   /** `first` = place in the log of the block's first receipt. */
