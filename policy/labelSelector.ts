@@ -18,7 +18,7 @@ function holds({ key, operator, values = [] }: LabelSelectorRequirement, labels:
 type Labels = Readonly<Record<string, string>>;
 
 export function selects(selector: LabelSelector | undefined, labels: Labels): boolean {
-  return selecting(selector)(labels);
+  return selector === undefined || selecting(selector)(labels);
 }
 
 /** The same, for many that are asked about one selector. */
