@@ -83,13 +83,15 @@ function compileTraffic(rule: Named<TrafficRuleSpec>, functions: Functions): Com
   return { rule: { ...rule, spec: made.spec }, expression: made.expression };
 }
 
-const needOfBiso = ({ rule: { match = {} } }: CompiledBisoRule) => ({
+const needOfBiso = ({ policy, rule: { match = {} } }: CompiledBisoRule) => ({
   any: firstNeed(
     selectorKeys('pod', match.podSelector),
     selectorKeys('namespace', match.namespaceSelector),
     prefixed('agreement', match.agreements),
     prefixed('regulation', match.regulations),
     anyRegion(match.destinationRegions) ? null : prefixed('to', match.destinationRegions),
+    prefixed('class', match.classifications),
+    prefixed('class', policy.spec.classifications),
   ),
 });
 const needOfTraffic = ({ rule: { spec } }: CompiledTrafficRule) => ({
@@ -98,6 +100,7 @@ const needOfTraffic = ({ rule: { spec } }: CompiledTrafficRule) => ({
     selectorKeys('namespace', spec.source.namespaceSelector),
     selectorKeys('end', spec.destination.podSelector),
     selectorKeys('endNamespace', spec.destination.namespaceSelector),
+    prefixed('class', spec.source.classifications),
   ),
 });
 
@@ -106,7 +109,7 @@ const ownKeys = ({ pod, namespace }: AdmissionFacts) => [...labelKeys('pod', pod
 function bisoKeys(facts: AdmissionFacts, data: DataFacts): string[] {
   const towards = [...data.destinationRegions, ...(facts.pod?.pinnedRegions ?? [])];
   const regions = towards.includes('Global') ? [...towards, ...REGIONS] : towards;
-  return [...ownKeys(facts), ...(prefixed('agreement', data.agreements) ?? []), ...(prefixed('regulation', data.regulations) ?? []), ...regions.map((region) => `to:${region}`)];
+  return [...ownKeys(facts), ...(prefixed('agreement', data.agreements) ?? []), ...(prefixed('regulation', data.regulations) ?? []), ...regions.map((region) => `to:${region}`), `class:${data.classification}`];
 }
 
 const endKeys = (end: OtherEnd) => (end ? [...labelKeys('end', end.labels), ...labelKeys('endNamespace', end.namespaceLabels)] : []);
@@ -133,7 +136,7 @@ function compile(set: PolicySet): CompiledPolicySet {
     bisoRulesFor: (facts, data) => bisoIndex.candidates(() => bisoKeys(facts, data), isAbout(data)),
     asksForNode: (data) => aboutNodes.some(isAbout(data)),
     trafficRulesFor: (facts, { classification, operationType }, { source, destination, clearance, end }) =>
-      trafficIndex.candidates(() => [...ownKeys(facts), ...endKeys(end)], ({ rule: { spec } }) =>
+      trafficIndex.candidates(() => [...ownKeys(facts), ...endKeys(end), `class:${classification}`], ({ rule: { spec } }) =>
         covers(spec.source.classifications, classification) && coversRegion(spec.source.regions, source)
         && covers(spec.destination.classifications, clearance) && coversRegion(spec.destination.regions, destination)
         && covers(spec.operationTypes, operationType)),

@@ -1,12 +1,14 @@
 import * as fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import type { LabelSelector } from '../api/index.js';
+import { CLASSIFICATIONS } from '../api/labels.js';
 import { evaluate } from './evaluate.js';
 import { RuleIndex } from './ruleIndex.js';
 import { aPolicy, aPolicySet, aRule, aTrafficRule, someFacts } from './testing/builders.js';
 
 const word = fc.constantFrom('a', 'b', 'c');
 const region = fc.constantFrom<'EU' | 'US' | 'APAC' | 'Global'>('EU', 'US', 'APAC', 'Global');
+const dataClass = fc.constantFrom(...CLASSIFICATIONS);
 const labels = fc.dictionary(word, word, { maxKeys: 3 });
 const requirement = fc.oneof(
   fc.record({ key: word, operator: fc.constantFrom('In' as const, 'NotIn' as const), values: fc.uniqueArray(word, { minLength: 1 }) }),
@@ -22,9 +24,13 @@ const policies = fc.array(
 ).map((matches) => matches.map((match, i) => aPolicy(`p${i}`, { rules: [aRule({ match: given(match), requirement: { expression: 'false' } })] })));
 const rules = fc.array(fc.record({ pods: selector, namespaces: selector, from: optional(region), to: optional(region), light: fc.constantFrom('Green' as const, 'Red' as const), priority: fc.nat(2) }), { maxLength: 8 })
   .map((list) => list.map(({ pods, namespaces, from, to, light, priority }, i) => aTrafficRule(`r${i}`, { priority, light, source: given({ podSelector: pods, namespaceSelector: namespaces, regions: from }), destination: given({ regions: to }) })));
-const facts = fc.record({ pod: labels, namespace: labels, sourceRegion: region, destinationRegions: fc.uniqueArray(region), pinned: fc.option(region), regulations: fc.subarray(['GDPR', 'CCPA']), agreements: fc.subarray(['a', 'b', 'c']) })
-  .map(({ pod, namespace, sourceRegion, destinationRegions, pinned, regulations, agreements }) =>
-    someFacts({ namespace: { name: 'n', labels: namespace }, data: { sourceRegion, destinationRegions, regulations, agreements }, pod: { labels: pod, pinnedRegions: pinned === null ? null : [pinned] } }));
+const policiesOfClasses = fc.array(fc.tuple(optional(dataClass), optional(dataClass)), { maxLength: 8 })
+  .map((list) => list.map(([ofPolicy, ofRule], i) => aPolicy(`p${i}`, given({ classifications: ofPolicy, rules: [aRule({ match: given({ classifications: ofRule }), requirement: { expression: 'false' } })] }))));
+const rulesOfClasses = fc.array(fc.record({ classifications: optional(dataClass), light: fc.constantFrom('Green' as const, 'Red' as const), priority: fc.nat(2) }), { maxLength: 8 })
+  .map((list) => list.map(({ classifications, light, priority }, i) => aTrafficRule(`r${i}`, { priority, light, source: given({ classifications }) })));
+const facts = fc.record({ classification: dataClass, pod: labels, namespace: labels, sourceRegion: region, destinationRegions: fc.uniqueArray(region), pinned: fc.option(region), regulations: fc.subarray(['GDPR', 'CCPA']), agreements: fc.subarray(['a', 'b', 'c']) })
+  .map(({ classification, pod, namespace, sourceRegion, destinationRegions, pinned, regulations, agreements }) =>
+    someFacts({ namespace: { name: 'n', labels: namespace }, data: { classification, sourceRegion, destinationRegions, regulations, agreements }, pod: { labels: pod, pinnedRegions: pinned === null ? null : [pinned] } }));
 
 describe('the index', () => {
   it('gives rules in their order, each once', () => {
@@ -34,13 +40,13 @@ describe('the index', () => {
     expect(index.candidates(() => [], () => true)).toEqual([2]);
   });
 
-  it('gives the verdict of a scan of all rules', async () => {
+  it.each([['of any kind', policies, rules], ['that name classes of data alone', policiesOfClasses, rulesOfClasses]])('gives the verdict of a scan of all rules %s', async (_, somePolicies, someRules) => {
     vi.resetModules();
     vi.doMock('./ruleIndex.js', async (original) => ({ ...(await original<object>()), firstNeed: () => null }));
     const scanning = await import('./evaluate.js');
     vi.doUnmock('./ruleIndex.js');
     await fc.assert(
-      fc.property(policies, rules, facts, (ofSet, ofRules, asked) => {
+      fc.property(somePolicies, someRules, facts, (ofSet, ofRules, asked) => {
         const set = aPolicySet({ policies: ofSet, rules: ofRules });
         expect(evaluate(set, asked)).toEqual(scanning.evaluate(set, asked));
       }),
