@@ -50,11 +50,12 @@ describe('ChainState', () => {
     vi.useFakeTimers({ toFake: ['performance'] });
     onTestFinished(() => void vi.useRealTimers());
     const directory = temporaryDirectory();
-    const chain = await grown(directory, [300]);
+    // The newest block is served from memory, the one before from the store.
+    const chain = await grown(directory, [1_000, 1]);
     const isResidentAfter = async (size: number): Promise<boolean> => {
       blocksOf(chain);
       await grow(chain, [size]);
-      return cachedMiB(process.pid, `${path.basename(directory)}/data.mdb`) > 0.3;
+      return cachedMiB(process.pid, `${path.basename(directory)}/data.mdb`) > 1;
     };
     const early = await isResidentAfter(0);
     vi.advanceTimersByTime(MINUTE_MS);
