@@ -20,7 +20,7 @@ import { LogTables } from './logTables.js';
 import { releaseMappedPages } from './mappedPages.js';
 import { putLast } from './putLast.js';
 import { keyOfText, textOfKey } from './storeKeys.js';
-import { corruptStore, markOpened, markOpening, mustHaveAccess, mustHaveRoom, refuseDamagedStore } from './storeProbe.js';
+import { corruptStore, DATA_FILE, markOpened, markOpening, mustHaveAccess, mustHaveRoom, refuseDamagedStore } from './storeProbe.js';
 
 const STORE_VERSION = 1;
 const WAIT_FOR_REASON_MS = 1_000;
@@ -121,7 +121,7 @@ export class BlockStore {
 
   /** For tools that look at the data of a validator, running or not. Throws NodeError. */
   static async openReadOnly(directory: string, chain: ChainName): Promise<BlockStore> {
-    if (!existsSync(path.join(directory, 'data.mdb'))) throw new NodeError('BadConfig', `${directory} holds no chain; name a validator's home directory`);
+    if (!existsSync(path.join(directory, DATA_FILE))) throw new NodeError('BadConfig', `${directory} holds no chain; name a validator's home directory`);
     const store = BlockStore.#openFiles(directory, true);
     const mark = store.#meta.get('chain') as ChainMark | undefined;
     if (mark) await store.#mustBelongTo(mark, chain);
@@ -338,7 +338,7 @@ export class BlockStore {
   #releasePages(): void {
     if (performance.now() - this.#releasedAt < RELEASED_EVERY_MS) return;
     this.#releasedAt = performance.now();
-    releaseMappedPages(path.join(this.directory, 'data.mdb'));
+    releaseMappedPages(path.join(this.directory, DATA_FILE));
   }
 
   /** `first` = place in the log of the block's first receipt. */

@@ -4,7 +4,7 @@ import { accessSync, closeSync, constants, existsSync, openSync, readSync, rmSyn
 import path from 'node:path';
 import { NodeError } from '../nodeError.js';
 
-const DATA_FILE = 'data.mdb';
+export const DATA_FILE = 'data.mdb';
 const LOCK_FILE = 'lock.mdb';
 const MARK_FILE = 'opening';
 const PAGE_HEADER_BYTES = 24;
