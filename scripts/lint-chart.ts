@@ -9,7 +9,7 @@ import { aptUnpack } from '../e2e/cluster/shell/aptInstall.js';
 import { runCommand, tryCommand } from '../e2e/cluster/shell/runCommand.js';
 import { schemasOf, type OpenApi } from './kubernetesSchemas.js';
 
-const VERSIONS = ['1.35.4', '1.36.3', '1.37.4'];
+const VERSIONS = ['1.36.8', '1.37.4', '1.38.0'];
 const CHECKOV = '3.4.20';
 const WITHIN_MS = 600_000;
 const chart = path.join(checkout, 'charts/mainnet');

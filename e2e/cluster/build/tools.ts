@@ -1,13 +1,13 @@
-// The programs that are built from Go modules: where each is, and how its version gets into it. Versions are pinned by tools/go.mod, those of peers by their own.
+// The programs that are built from Go modules: where each is, and how its version gets into it. Versions are pinned by the go.mod files under tools/.
 import path from 'node:path';
 import { ClusterError } from '../clusterError.js';
 import { clusterSources } from '../clusterSources.js';
 
 export interface Tool {
-  /** Also the folder under tools/ with a main.go, where the module has no program. */
+  /** Also the folder beside its go.mod with a main.go, where the module has no program. */
   name: string;
-  /** A peer of a benchmark has its go.mod in that folder, so that it is built with the libraries of its release. */
-  isPeer?: true;
+  /** The folder under tools/ with its go.mod, unless that is tools/ itself. A peer of a benchmark has its own, so that it is built with the libraries of its release. */
+  pinnedIn?: string;
   /** The module whose pinned version is the program's version. */
   module: string;
   /** Binary name → package. */
@@ -40,6 +40,7 @@ export const tools: readonly Tool[] = [
   },
   {
     name: 'kwok',
+    pinnedIn: 'lagging',
     module: 'sigs.k8s.io/kwok',
     binaries: { kwok: 'sigs.k8s.io/kwok/cmd/kwok' },
     linkVersion: (version) => [`sigs.k8s.io/kwok/pkg/consts.Version=${version}`],
@@ -52,23 +53,25 @@ export const tools: readonly Tool[] = [
   },
   {
     name: 'helm',
+    pinnedIn: 'lagging',
     module: 'helm.sh/helm/v3',
     binaries: { helm: 'helm.sh/helm/v3/cmd/helm' },
     linkVersion: (version) => [`helm.sh/helm/v3/internal/version.version=${version}`],
   },
   {
     name: 'helm4',
+    pinnedIn: 'lagging',
     module: 'helm.sh/helm/v4',
     binaries: { helm4: 'helm.sh/helm/v4/cmd/helm' },
     linkVersion: (version) => [`helm.sh/helm/v4/internal/version.version=${version}`],
   },
   // Only for comparing with: bench/admission.
-  { name: 'kyverno', isPeer: true, module: 'github.com/kyverno/kyverno', binaries: { kyverno: 'github.com/kyverno/kyverno/cmd/kyverno' }, linkVersion: () => [] },
+  { name: 'kyverno', pinnedIn: 'kyverno', module: 'github.com/kyverno/kyverno', binaries: { kyverno: 'github.com/kyverno/kyverno/cmd/kyverno' }, linkVersion: () => [] },
   { name: 'kind', module: 'sigs.k8s.io/kind', binaries: { kind: 'sigs.k8s.io/kind' }, linkVersion: () => [] },
   // Measured beside our chain (bench/consensus).
   {
     name: 'cometbft',
-    isPeer: true,
+    pinnedIn: 'cometbft',
     module: 'github.com/cometbft/cometbft',
     binaries: { cometbft: 'github.com/cometbft/cometbft/cmd/cometbft' },
     linkVersion: () => [],
@@ -101,6 +104,7 @@ export const tools: readonly Tool[] = [
   // What the chart can make use of: e2e/addons.
   {
     name: 'cert-manager',
+    pinnedIn: 'lagging',
     module: 'github.com/cert-manager/cert-manager',
     binaries: { 'cert-manager': 'enc.local/tools/cert-manager' },
     linkVersion: () => [],
@@ -108,6 +112,7 @@ export const tools: readonly Tool[] = [
   },
   {
     name: 'metrics-server',
+    pinnedIn: 'lagging',
     module: 'sigs.k8s.io/metrics-server',
     binaries: { 'metrics-server': 'sigs.k8s.io/metrics-server/cmd/metrics-server' },
     linkVersion: (version) => [`k8s.io/client-go/pkg/version.gitVersion=${version}`],
@@ -127,7 +132,7 @@ export const serviceBinaries = ['coredns'];
 const kindTestBinaries = ['kind', 'kubeadm', ...containerdCommands, ...serviceBinaries, 'helm4', 'cert-manager', 'metrics-server'];
 
 /** Where its go.mod and go.sum are. */
-export const moduleFolder = ({ name, isPeer }: Tool): string => path.join(clusterSources, 'tools', isPeer ? name : '');
+export const moduleFolder = ({ pinnedIn = '' }: Tool): string => path.join(clusterSources, 'tools', pinnedIn);
 
 export const toolOf = (binary: string): Tool | undefined => tools.find(({ binaries }) => binary in binaries);
 
