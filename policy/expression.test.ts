@@ -79,6 +79,16 @@ describe('compileExpression', () => {
     expect(before.ok && before.expression.holds(input)).toBe(former);
   });
 
+  it('knows writableCgroups only since protocol version 2, also where no type is checked', () => {
+    expect(compileExpression('pod.containers.all(c, !c.writableCgroups)', 'requirement', 'former')).toMatchObject({ ok: false, message: 'No such key: writableCgroups' });
+    const untyped = compileExpression('pod.containers.all(c, c["writable" + "Cgroups"] == false)', 'requirement', 'former');
+    expect(() => untyped.ok && untyped.expression.holds(asked({ pod: { containers: [{ name: 'a', image: 'a' }] } }))).toThrow('No such key: writableCgroups');
+  });
+
+  it('can ask for a seccomp profile from a registry', () => {
+    expect(compileExpression('pod.containers.all(c, c.seccompProfile != "OCI")')).toMatchObject({ ok: true, expression: { mistake: undefined } });
+  });
+
   it.each(['pod.labels', 'pod.nodeSelector', 'namespaceObject.labels'])('goes through %s in the order that validators see, however it was sent', (map) => {
     const labels = { b: '', 10: '', a: '', 9: '' };
     const input = asked({ pod: { labels, nodeSelector: labels } });

@@ -8,7 +8,7 @@ import { expressionFault, membersOf, readsAnyLabel, variablesOf, type Expression
 import { firstLine, frugalRun } from './expressionRun.js';
 import { thresholdsOf } from './expressionThresholds.js';
 import { typeFault } from './expressionTypes.js';
-import { BOUNDS, contextOf, environments, MEMBERS, type Bounds, type ExpressionInput, type ExpressionUse } from './expressionVariables.js';
+import { BOUNDS, contextOf, environments, formerEnvironments, MEMBERS, type Bounds, type ExpressionInput, type ExpressionUse } from './expressionVariables.js';
 
 export interface CompiledExpression {
   text: string;
@@ -73,7 +73,7 @@ function metered(parsed: ParseResult, estimate: (bounds: Bounds) => number): (in
 function compile(text: string, use: ExpressionUse, functions: Functions): Compilation {
   if (text.length > MAX_EXPRESSION_LENGTH) return refused(`is longer than ${MAX_EXPRESSION_LENGTH} characters`);
   try {
-    const parsed = environments[use].parse(text);
+    const parsed = (functions === 'own' ? environments : formerEnvironments)[use].parse(text);
     const fault = expressionFault(parsed.ast) ?? (functions === 'own' ? nestingFault(parsed.ast) : undefined);
     if (fault) return refused(fault.message, fault.position);
     const checked = parsed.check();

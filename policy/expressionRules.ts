@@ -98,7 +98,7 @@ const VALUES: Readonly<Record<string, Values>> = {
   'data.classification': CLASSIFICATIONS, 'data.sourceRegion': REGIONS, 'data.destinationRegions': REGIONS, 'data.operationType': OPERATION_TYPES, 'data.regulations': REGULATION,
   'agreements.classifications': CLASSIFICATIONS, 'agreements.regions': REGIONS, 'agreements.regulations': REGULATION,
   'request.operation': OPERATIONS, 'pod.pinnedRegions': REGIONS, 'pod.containers.kind': ['container', 'init', 'sidecar', 'ephemeral'], 'node.region': REGIONS,
-  'pod.containers.capabilitiesAdded': CAPABILITY, 'pod.containers.seccompProfile': PROFILES, 'pod.containers.appArmorProfile': PROFILES, 'pod.containers.procMount': ['Default', 'Unmasked'],
+  'pod.containers.capabilitiesAdded': CAPABILITY, 'pod.containers.seccompProfile': [...PROFILES, 'OCI'], 'pod.containers.appArmorProfile': PROFILES, 'pod.containers.procMount': ['Default', 'Unmasked'],
   'flow.sourceRegion': REGIONS, 'flow.destinationRegion': REGIONS, 'flow.destinationClassification': CLASSIFICATIONS,
 };
 /** Of the variables of loops, what these run over. */

@@ -23,7 +23,7 @@ const STRINGS = 'map<string, string>';
 
 const CONTAINER_DEFAULTS = {
   kind: 'container', privileged: false, allowPrivilegeEscalation: true, runAsNonRoot: false, readOnlyRootFilesystem: false, capabilitiesAdded: [],
-  capabilitiesDropped: [], seccompProfile: '', appArmorProfile: '', procMount: '', hostProcess: false, probeHosts: [],
+  capabilitiesDropped: [], seccompProfile: '', appArmorProfile: '', procMount: '', hostProcess: false, probeHosts: [], writableCgroups: false,
 };
 
 /** A container with everything that Kubernetes fills in, so that an expression need not ask whether a field is there. */
@@ -74,29 +74,28 @@ export const MEMBERS: ReadonlyMap<string, readonly string[]> = new Map(Object.en
 const declared = (environment: Environment, schemas: Readonly<Record<string, Schema>>): Environment =>
   Object.entries(schemas).reduce((with_, [name, schema]) => with_.registerVariable({ name, schema: { ...schema } }), environment);
 
-const basis = registerOwnFunctions(new Environment({ unlistedVariablesAreDyn: false, limits: LIMITS }))
-  .registerType('Container', {
-    ctor: Container,
-    fields: {
-      name: 'string', image: 'string', kind: 'string', cpuLimitMillis: 'int', memoryLimitBytes: 'int', privileged: 'bool', allowPrivilegeEscalation: 'bool',
-      runAsNonRoot: 'bool', runAsUser: 'int', readOnlyRootFilesystem: 'bool', capabilitiesAdded: 'list<string>', capabilitiesDropped: 'list<string>',
-      seccompProfile: 'string', appArmorProfile: 'string', procMount: 'string', seLinuxType: 'string', seLinuxUser: 'string', seLinuxRole: 'string',
-      hostPorts: 'list<int>', hostProcess: 'bool', probeHosts: 'list<string>',
-    },
-  })
-  .registerType('Agreement', {
-    ctor: Agreement,
-    fields: {
-      name: 'string', agreementId: 'string', version: 'string', parties: 'list<string>', jurisdiction: 'string', classifications: 'list<string>',
-      regions: 'list<string>', regulations: 'list<string>', validUntil: 'int',
-    },
-  });
-const common = declared(basis, SHARED).registerVariable('agreements', 'list<Agreement>');
-
-export const environments: Readonly<Record<ExpressionUse, Environment>> = {
-  requirement: declared(common.clone(), { node: OWN.node }),
-  condition: declared(common.clone(), { flow: OWN.flow }),
+const CONTAINER: Schema = {
+  name: 'string', image: 'string', kind: 'string', cpuLimitMillis: 'int', memoryLimitBytes: 'int', privileged: 'bool', allowPrivilegeEscalation: 'bool',
+  runAsNonRoot: 'bool', runAsUser: 'int', readOnlyRootFilesystem: 'bool', capabilitiesAdded: 'list<string>', capabilitiesDropped: 'list<string>',
+  seccompProfile: 'string', appArmorProfile: 'string', procMount: 'string', seLinuxType: 'string', seLinuxUser: 'string', seLinuxRole: 'string',
+  hostPorts: 'list<int>', hostProcess: 'bool', probeHosts: 'list<string>',
 };
+const AGREEMENT: Schema = {
+  name: 'string', agreementId: 'string', version: 'string', parties: 'list<string>', jurisdiction: 'string', classifications: 'list<string>',
+  regions: 'list<string>', regulations: 'list<string>', validUntil: 'int',
+};
+
+function environmentsWith(container: Schema): Readonly<Record<ExpressionUse, Environment>> {
+  const basis = registerOwnFunctions(new Environment({ unlistedVariablesAreDyn: false, limits: LIMITS }))
+    .registerType('Container', { ctor: Container, fields: container })
+    .registerType('Agreement', { ctor: Agreement, fields: AGREEMENT });
+  const common = declared(basis, SHARED).registerVariable('agreements', 'list<Agreement>');
+  return { requirement: declared(common.clone(), { node: OWN.node }), condition: declared(common.clone(), { flow: OWN.flow }) };
+}
+
+export const environments = environmentsWith({ ...CONTAINER, writableCgroups: 'bool' });
+/** Of version 1 of the ledger's rules, which has to refuse for ever what it refused. */
+export const formerEnvironments = environmentsWith(CONTAINER);
 
 export const VARIABLES: Readonly<Record<ExpressionUse, string>> = {
   requirement: 'pod, data, namespaceObject, request, agreements and node',

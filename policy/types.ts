@@ -62,7 +62,7 @@ export interface ContainerFacts {
   capabilitiesAdded?: string[];
   /** Sorted, as they are written. */
   capabilitiesDropped?: string[];
-  /** RuntimeDefault, Localhost or Unconfined. */
+  /** RuntimeDefault, Localhost or Unconfined; from Kubernetes 1.38 on also OCI. */
   seccompProfile?: string;
   appArmorProfile?: string;
   procMount?: string;
@@ -73,6 +73,8 @@ export interface ContainerFacts {
   hostProcess?: true;
   /** Hosts that its probes and lifecycle hooks call instead of the pod itself; sorted. */
   probeHosts?: string[];
+  /** By `cgroupOptions` (Kubernetes 1.38). Recorded since protocol version 2. */
+  writableCgroups?: true;
 }
 
 export interface PodFacts {

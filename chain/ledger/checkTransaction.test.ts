@@ -115,6 +115,7 @@ describe('a transaction of a form that protocol version 2 brought', () => {
     ['a node with more than 16 kinds of devices', () => chain.sign('node-operator', 'node.commit', nodeCommit('eu-3', { extended: Object.fromEntries(Array.from({ length: 17 }, (_, index) => [`example.com/d${index}`, 1])) }))],
     ['where the volumes of a pod can be used', () => chain.sign('operator', 'placement.request', { ...samplePayloads['placement.request'](), volumes: [[{ matchExpressions: [] }]] })],
     ['a spread that honours taints', () => chain.sign('webhook', 'admission.verdict', verdictOn({ constraints: { spread: [spread] } }))],
+    ['a container that may write its control groups', () => chain.sign('webhook', 'admission.verdict', verdictOn({ containers: [{ name: 'a', image: 'a', writableCgroups: true }] }))],
     ['an invalid block that was proposed', () => chain.sign('operator', 'evidence.proposal', samplePayloads['evidence.proposal']())],
     ['an agreement on the text of its policies', () => chain.sign('operator', 'agreement.deploy', agreementDeploy('other', { spec: agreementSpec({ terms: { ...agreementSpec().terms, policyHashes: {} } }) }))],
     ['an agreement for one chain', () => chain.sign('operator', 'agreement.deploy', agreementDeploy('other', { spec: agreementSpec({ terms: { ...agreementSpec().terms, chainId: 'a' } }) }))],

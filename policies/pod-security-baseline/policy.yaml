@@ -1,4 +1,4 @@
-# Kubernetes Pod Security Standards, Baseline (v1.37). Windows and Linux. Pods with hostUsers: false are held to it like others:
+# Kubernetes Pod Security Standards, Baseline (v1.38). Windows and Linux. Pods with hostUsers: false are held to it like others:
 # procMount: Unmasked is refused, which Pod Security Admission allows them.
 apiVersion: enc.metanode.io/v1alpha1
 kind: BisoPolicy
@@ -93,7 +93,7 @@ spec:
       requirement:
         expression: 'pod.containers.all(c, c.seccompProfile in ["", "RuntimeDefault", "Localhost"])'
       clause:
-        text: The seccomp profile must not be explicitly set to Unconfined.
+        text: The seccomp profile must not be set to anything but RuntimeDefault or Localhost.
         regulation: KUBERNETES-PSS
         article: 'Baseline: Seccomp'
         cure: use RuntimeDefault

@@ -142,3 +142,22 @@ spec:
         allowPrivilegeEscalation: false
         capabilities: { drop: [CAP_ALL] }
         seccompProfile: { type: RuntimeDefault }
+---
+apiVersion: v1
+kind: Pod
+metadata:
+  name: cgroup-options
+  namespace: payments
+  labels:
+    enc.metanode.io/data-classification: Internal
+    enc.metanode.io/data-region: EU
+spec:
+  containers:
+    - name: app
+      image: registry.bank.example/app:1.4.2
+      securityContext:
+        runAsNonRoot: true
+        allowPrivilegeEscalation: false
+        capabilities: { drop: [ALL] }
+        seccompProfile: { type: RuntimeDefault }
+        cgroupOptions: { mountMode: ReadWrite }

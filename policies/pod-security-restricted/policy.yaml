@@ -1,6 +1,6 @@
-# Kubernetes Pod Security Standards, Restricted (v1.37): apply it together with pod-security-baseline, which it builds on. Pods with hostUsers: false are held
+# Kubernetes Pod Security Standards, Restricted (v1.38): apply it together with pod-security-baseline, which it builds on. Pods with hostUsers: false are held
 # to it like others. Three rules are about Linux alone: pods with the nodeSelector kubernetes.io/os: windows cannot have what they ask for.
-# Writable control groups (cgroupOptions), which v1.38 forbids, are not looked at.
+# On a network with protocol version 1, leave the last rule out.
 apiVersion: enc.metanode.io/v1alpha1
 kind: BisoPolicy
 metadata:
@@ -58,3 +58,11 @@ spec:
         regulation: KUBERNETES-PSS
         article: 'Restricted: Capabilities'
         cure: 'set securityContext.capabilities.drop: [ALL]; for Windows, set nodeSelector kubernetes.io/os: windows instead'
+    - name: cgroup-options
+      requirement:
+        expression: 'pod.containers.all(c, !c.writableCgroups)'
+      clause:
+        text: Containers must not mount their control groups writable.
+        regulation: KUBERNETES-PSS
+        article: 'Restricted: Cgroup Options'
+        cure: 'leave securityContext.cgroupOptions out, or set its mountMode: ReadOnly'

@@ -23,6 +23,8 @@ describe('containers of a pod', () => {
     ['a drop with the prefix as none of that capability, for containerd drops nothing then', { securityContext: { capabilities: { drop: ['CAP_ALL', 'CAP_CHOWN'] } } }, {}, { capabilitiesDropped: ['CAP_ALL', 'CAP_CHOWN'] }],
     ['host ports, and not those of the container', { ports: [{ containerPort: 1 }, { hostPort: 9 }, { hostPort: 0 }] }, {}, { hostPorts: [9] }],
     ['hosts of probes and hooks', { livenessProbe: { httpGet: { host: 'b' } }, lifecycle: { preStop: { tcpSocket: { host: 'a' } } }, readinessProbe: { httpGet: {} } }, {}, { probeHosts: ['a', 'b'] }],
+    ['control groups that it may write', { securityContext: { cgroupOptions: { mountMode: 'ReadWrite' } } }, {}, { writableCgroups: true }],
+    ['nothing of those that it may only read', { securityContext: { cgroupOptions: { mountMode: 'ReadOnly' } } }, {}, {}],
     ['host processes of the pod', {}, { securityContext: { windowsOptions: { hostProcess: true } } }, { hostProcess: true }],
     ['host processes of the pod, whose container sets another Windows option', { securityContext: { windowsOptions: { runAsUserName: 'u' } } }, { securityContext: { windowsOptions: { hostProcess: true } } }, { hostProcess: true }],
   ])('record %s', (_name, container, pod, facts) => expect(one(container, pod)).toEqual({ name: 'a', image: 'i', ...facts }));

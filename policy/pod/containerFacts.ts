@@ -1,6 +1,6 @@
 // Reads what policies ask of a pod's containers and volumes: the pod security standards' fields, limits and images, with pod-level settings applied.
 import type { ContainerFacts, PodFacts } from '../types.js';
-import type { ContainerLike, PodSecurity, PodSpecLike } from './podLike.js';
+import type { ContainerLike, ContainerSecurity, PodSecurity, PodSpecLike } from './podLike.js';
 import { parseQuantity } from './quantity.js';
 
 /** Leaves out members that are undefined, which canonical JSON has no form for. */
@@ -36,6 +36,9 @@ export function probeHostsOf({ livenessProbe, readinessProbe, startupProbe, life
   return handlers.flatMap((handler) => [handler?.httpGet?.host, handler?.tcpSocket?.host]).filter((host) => host !== undefined && host !== '') as string[];
 }
 
+/** Any mode but that one, as for Pod Security Admission. */
+const writesCgroups = ({ cgroupOptions }: ContainerSecurity): boolean => (cgroupOptions?.mountMode ?? 'ReadOnly') !== 'ReadOnly';
+
 /** What a container's own settings say, and else the pod's. */
 function securityOf({ securityContext: own = {} }: ContainerLike, pod: PodSecurity): Partial<ContainerFacts> {
   const { runAsNonRoot, runAsUser, seccompProfile, appArmorProfile } = { ...pod, ...own };
@@ -50,6 +53,7 @@ function securityOf({ securityContext: own = {} }: ContainerLike, pod: PodSecuri
     seccompProfile: seccompProfile?.type,
     appArmorProfile: appArmorProfile?.type,
     procMount: own.procMount,
+    writableCgroups: writesCgroups(own) || undefined,
     hostProcess: (own.windowsOptions?.hostProcess ?? pod.windowsOptions?.hostProcess) === true ? true : undefined,
     seLinux: seLinuxOf({ ...pod.seLinuxOptions, ...own.seLinuxOptions }),
   } as Partial<ContainerFacts>;

@@ -30,6 +30,7 @@ export interface ContainerSecurity extends SharedSecurity {
   allowPrivilegeEscalation?: boolean;
   readOnlyRootFilesystem?: boolean;
   procMount?: string;
+  cgroupOptions?: { mountMode?: string };
   capabilities?: { add?: string[]; drop?: string[] };
 }
 export interface PodSecurity extends SharedSecurity {

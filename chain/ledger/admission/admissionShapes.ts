@@ -51,6 +51,7 @@ const containerFacts = shapeOf<ContainerFacts>()(
     hostPorts: array(integer(0, 65_535), 0, 64),
     hostProcess: literal(true),
     probeHosts: array(text(1, 253), 0, 16),
+    writableCgroups: literal(true),
   },
 );
 

@@ -1,4 +1,5 @@
 // Transactions of a form that version 1 does not know: a program from before it refuses their whole block, and so does this one until version 2 is in force.
+import type { PodFacts } from '../../../policy/types.js';
 import type { Evidence } from '../../courtTypes.js';
 import type { Payloads, TransactionBody, TransactionType } from '../../types.js';
 import { LedgerError } from '../ledgerError.js';
@@ -10,8 +11,11 @@ const DEVICES_OF_VERSION_1 = 16;
 
 const isArchiveCopy = (evidence: Evidence): boolean => evidence.type === 'receipt' && evidence.bundle.archiveCopy === true;
 
+const hasNewFacts = ({ gated, containers = [], constraints }: PodFacts): boolean =>
+  gated !== undefined || containers.some(({ writableCgroups }) => writableCgroups) || (constraints?.spread ?? []).some((term) => (term.nodeAffinityPolicy ?? term.nodeTaintsPolicy) !== undefined);
+
 const isNew: { readonly [T in TransactionType]?: (payload: Payloads[T]) => boolean } = {
-  'admission.verdict': ({ facts: { pod } }) => pod?.gated !== undefined || (pod?.constraints?.spread ?? []).some((term) => (term.nodeAffinityPolicy ?? term.nodeTaintsPolicy) !== undefined),
+  'admission.verdict': ({ facts: { pod } }) => pod !== null && hasNewFacts(pod),
   'agreement.deploy': ({ spec: { terms } }) => (terms.policyHashes ?? terms.name ?? terms.chainId) !== undefined,
   'node.commit': ({ extended = {} }) => Object.keys(extended).length > DEVICES_OF_VERSION_1,
   'node.report': ({ allocatable, others }) => others !== undefined || allocatable?.extended !== undefined,
