@@ -29,5 +29,12 @@ export async function startStack(): Promise<RunningStack> {
   if (readClusterConfig().provider !== 'existing') rmSync(stateDir, { recursive: true, force: true });
   mkdirSync(stateDir, { recursive: true });
   const start = () => up(layout, { validators: VALIDATORS, blockTime: '2s', finalityThreshold: 67 }, progress);
-  return { layout, cluster: await start(), stop: () => down(layout, progress), startAgain: start };
+  const stop = () => down(layout, progress);
+  try {
+    return { layout, cluster: await start(), stop, startAgain: start };
+  } catch (error) {
+    // Nobody else gets to stop what has started. What went wrong first is what is told.
+    await stop().catch((after: unknown) => console.log(`the stack could not be stopped: ${String(after)}`));
+    throw error;
+  }
 }
