@@ -73,7 +73,7 @@ function metered(parsed: ParseResult, estimate: (bounds: Bounds) => number): (in
 function compile(text: string, use: ExpressionUse, functions: Functions): Compilation {
   if (text.length > MAX_EXPRESSION_LENGTH) return refused(`is longer than ${MAX_EXPRESSION_LENGTH} characters`);
   try {
-    const parsed = (functions === 'own' ? environments : formerEnvironments)[use].parse(text);
+    const parsed = (functions === 'own' ? environments : formerEnvironments())[use].parse(text);
     const fault = expressionFault(parsed.ast) ?? (functions === 'own' ? nestingFault(parsed.ast) : undefined);
     if (fault) return refused(fault.message, fault.position);
     const checked = parsed.check();

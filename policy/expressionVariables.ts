@@ -94,8 +94,9 @@ function environmentsWith(container: Schema): Readonly<Record<ExpressionUse, Env
 }
 
 export const environments = environmentsWith({ ...CONTAINER, writableCgroups: 'bool' });
-/** Of version 1 of the ledger's rules, which has to refuse for ever what it refused. */
-export const formerEnvironments = environmentsWith(CONTAINER);
+let former: typeof environments | undefined;
+/** Of version 1 of the ledger's rules, which has to refuse for ever what it refused. Made when they are first needed: new networks have version 2. */
+export const formerEnvironments = (): typeof environments => (former ??= environmentsWith(CONTAINER));
 
 export const VARIABLES: Readonly<Record<ExpressionUse, string>> = {
   requirement: 'pod, data, namespaceObject, request, agreements and node',
