@@ -81,6 +81,10 @@ export function disjointSelectors(a: LabelSelector | undefined, b: LabelSelector
   return [...one.byKey].some(([key, left]) => other.byKey.has(key) && excludeEachOther(left, other.byKey.get(key)!));
 }
 
+/** No labels satisfy all, although each two of them may have some in common. */
+export const selectNothingTogether = (selectors: readonly (LabelSelector | undefined)[]): boolean =>
+  summaryOf({ matchExpressions: selectors.flatMap((selector) => requirementsOf(selector ?? {})) } as LabelSelector).impossibleKey !== undefined;
+
 const NEGATED: Readonly<Record<string, string>> = { In: 'NotIn', NotIn: 'In', Exists: 'DoesNotExist', DoesNotExist: 'Exists' };
 
 /** All labels that satisfy the first satisfy the second. */

@@ -6,8 +6,8 @@ import { mistakeIn } from './expressionMistakes.js';
 import { nestingFault } from './expressionNesting.js';
 import { expressionFault, membersOf, readsAnyLabel, variablesOf, type ExpressionFault } from './expressionRules.js';
 import { firstLine, frugalRun } from './expressionRun.js';
-import { thresholdsOf } from './expressionThresholds.js';
 import { typeFault } from './expressionTypes.js';
+import { usesOf, type Use } from './expressionUses.js';
 import { BOUNDS, contextOf, environments, formerEnvironments, MEMBERS, type Bounds, type ExpressionInput, type ExpressionUse } from './expressionVariables.js';
 
 export interface CompiledExpression {
@@ -23,8 +23,8 @@ export interface CompiledExpression {
   readsAnyLabel(keys: readonly string[]): boolean;
   /** All that it reads of the request, as `data.classification`. */
   members(): string[];
-  /** The numbers that it compares this one with; undefined where it does anything else with it. */
-  thresholds(member: string): number[] | undefined;
+  /** What it does with these; undefined where it asks more of images or containers than that each of them meet something. */
+  uses(): Use[] | undefined;
   /** Those in force, which change without the request. */
   readsAgreements: boolean;
   /** Where it does not say what it seems to; said where a policy is taken in, as the cost is. */
@@ -85,7 +85,7 @@ function compile(text: string, use: ExpressionUse, functions: Functions): Compil
     const constant = variables.size === 0;
     const ofPod = [...membersOf(parsed.ast, 'pod')];
     const run = functions === 'former' ? (input: ExpressionInput): unknown => parsed(contextOf(input)) : metered(environments[use].parse(text), (bounds) => estimateCost(parsed.ast, 'whole', bounds).steps);
-    return { ok: true, expression: { text, needsNode: nodeNeed(parsed.ast), needsPod: ofPod.some((member) => member !== 'labels'), readsAnyLabel: (keys) => readsAnyLabel(parsed.ast, keys), members: () => membersRead(parsed.ast), thresholds: (member) => thresholdsOf(parsed.ast, member), readsAgreements: variables.has('agreements'), constant, mistake: mistakeIn(parsed.ast), whenFalse: constant && functions === 'own' ? 'it forbids everything that it matches' : `${text} does not hold`, cost: (counting, bounds) => estimateCost(parsed.ast, counting, bounds), holds: (input) => run(input) === true } };
+    return { ok: true, expression: { text, needsNode: nodeNeed(parsed.ast), needsPod: ofPod.some((member) => member !== 'labels'), readsAnyLabel: (keys) => readsAnyLabel(parsed.ast, keys), members: () => membersRead(parsed.ast), uses: () => usesOf(parsed.ast), readsAgreements: variables.has('agreements'), constant, mistake: mistakeIn(parsed.ast), whenFalse: constant && functions === 'own' ? 'it forbids everything that it matches' : `${text} does not hold`, cost: (counting, bounds) => estimateCost(parsed.ast, counting, bounds), holds: (input) => run(input) === true } };
   } catch (error) {
     return refused(firstLine(error), positionOf(error));
   }

@@ -67,7 +67,7 @@ export function membersOf(tree: ASTNode, variable: string): Set<string> {
 const isPodsLabels = (node: ASTNode): boolean => node.op === '.' && node.args[1] === 'labels' && node.args[0].op === 'id' && node.args[0].args === 'pod';
 
 /** Of `map.key`, `map["key"]` and `"key" in map`. */
-function lookupOf(node: ASTNode): { map: ASTNode; key: string } | undefined {
+export function lookupOf(node: ASTNode): { map: ASTNode; key: string } | undefined {
   if (node.op === '.') return { map: node.args[0], key: node.args[1] };
   if (node.op !== '[]' && node.op !== 'in') return undefined;
   const [map, key] = node.op === '[]' ? node.args : [node.args[1], node.args[0]];

@@ -85,6 +85,18 @@ const AGREEMENT: Schema = {
   regions: 'list<string>', regulations: 'list<string>', validUntil: 'int',
 };
 
+const CONTAINER_NOW: Schema = { ...CONTAINER, writableCgroups: 'bool' };
+
+/** Of a path as expressionUses.ts writes it; `label` for a value of a map, which can be absent. */
+export function typeAt(path: string): string | undefined {
+  const [variable = '', member = '', ...key] = path.split('.');
+  if (member === 'images[]') return 'string';
+  if (member === 'containers[]') return CONTAINER_NOW[key.join('.')];
+  const type = (SHARED[variable] ?? OWN[variable as keyof typeof OWN])?.[member];
+  if (key.length === 0) return type;
+  return type === STRINGS ? 'label' : undefined;
+}
+
 function environmentsWith(container: Schema): Readonly<Record<ExpressionUse, Environment>> {
   const basis = registerOwnFunctions(new Environment({ unlistedVariablesAreDyn: false, limits: LIMITS }))
     .registerType('Container', { ctor: Container, fields: container })
@@ -93,7 +105,7 @@ function environmentsWith(container: Schema): Readonly<Record<ExpressionUse, Env
   return { requirement: declared(common.clone(), { node: OWN.node }), condition: declared(common.clone(), { flow: OWN.flow }) };
 }
 
-export const environments = environmentsWith({ ...CONTAINER, writableCgroups: 'bool' });
+export const environments = environmentsWith(CONTAINER_NOW);
 let former: typeof environments | undefined;
 /** Of version 1 of the ledger's rules, which has to refuse for ever what it refused. Made when they are first needed: new networks have version 2. */
 export const formerEnvironments = (): typeof environments => (former ??= environmentsWith(CONTAINER));

@@ -25,6 +25,12 @@ it.each<[string, BisoRule['match'], BisoRule['requirement'], string?]>([
   ['leaves one size', {}, { expression: 'pod.cpuMillis > 499 && pod.cpuMillis < 501' }],
   ['reckons with a size', {}, { expression: 'pod.cpuMillis > 0 && pod.cpuMillis % 500 == 0' }],
   ['compares two sizes', {}, { expression: 'pod.memoryBytes > 0 && pod.storageBytes > 0 && pod.memoryBytes > pod.storageBytes + 9' }],
+  ['forbids two registries by ||', {}, { expression: 'pod.images.all(i, !i.startsWith("docker.io/") || !i.startsWith("quay.io/"))' }, 'is true for all values of pod.images'],
+  ['demands two registries by &&', {}, { expression: 'pod.containers.all(c, c.image.startsWith("docker.io/") && c.image.startsWith("quay.io/"))' }, 'is false for all values of pod.containers'],
+  ['lets no pod mix registries', {}, { expression: 'pod.images.all(i, i.startsWith("a/")) || pod.images.all(i, !i.startsWith("a/"))' }],
+  ['demands an image of each of two', {}, { expression: 'pod.images.exists(i, i.startsWith("a/")) && pod.images.exists(i, i.startsWith("b/"))' }],
+  ['gives a label two values', {}, { expression: 'pod.labels["tier"] == "gold" && pod.labels["tier"] == "silver"' }, 'is false for all values of pod.labels'],
+  ['holds whenever a label is there', {}, { expression: 'pod.labels["tier"] != "gold" || pod.labels["tier"] != "silver"' }],
   ['reads a label too', {}, { expression: 'data.classification != "Public" || !("team" in pod.labels)' }],
   ['reads the agreements too', {}, { expression: 'data.classification != "Public" || size(agreements) == 0' }],
   ['cannot be evaluated for some, which refuses these', {}, { expression: '{"EU": true}[data.sourceRegion]' }],
@@ -44,6 +50,8 @@ it.each<[string, Parameters<typeof aTrafficRule>[1], string?]>([
   ['contradicts another of a Red rule', { light: 'Red', conditions: { healthy: false, expression: 'flow.healthy' } }, 'is false for all that the rule matches, where flow.healthy is false'],
   ['is about what was not measured', unmeasured],
   ['repeats another', { conditions: { encrypted: true, expression: 'flow.encrypted' } }],
+  ['holds only without a container, as for a flow', { conditions: { expression: 'pod.images.all(i, i == "a" && i == "b")' } }],
+  ['leaves no budget', { conditions: { expression: 'flow.budget > 100 && flow.budget < 10' } }, 'is false for all values of flow.budget'],
   ['always holds', { conditions: { expression: ALWAYS } }, 'is true for all values of data.sourceRegion'],
 ])('a condition that %s', (_name, rule, message) => {
   const { spec } = aTrafficRule('r', rule);

@@ -4,12 +4,11 @@ import type { FieldError } from '../api/fieldError.js';
 import type { BisoPolicySpec, BisoRule, TrafficRuleSpec } from '../api/index.js';
 import { CLASSIFICATIONS, OPERATION_TYPES, REGIONS } from '../api/labels.js';
 import { covers } from './covers.js';
-import type { CompiledExpression } from './expression.js';
-import { ALL, askingRegion, AT_PLACEMENT, BOTH, ofFewValues, onlyAnswer, wholeBudget, type Budget, type Values } from './expressionTrials.js';
+import { ALL, askingRegion, AT_PLACEMENT, BOTH, ofFewValues, onlyAnswer, wholeBudget, type Budget, type Triable, type Values } from './expressionTrials.js';
 import { anyRegion, concernsRegion, coversRegion } from './regions.js';
 
 /** `idle`: the answer with which the rule does nothing; `matched`: the values with which it is asked. */
-function errorsOf(path: string, expression: CompiledExpression | undefined, { idle, matched, cure }: { idle: boolean | undefined; matched: Values; cure: string }, budget: Budget): FieldError[] {
+function errorsOf(path: string, expression: Triable | undefined, { idle, matched, cure }: { idle: boolean | undefined; matched: Values; cure: string }, budget: Budget): FieldError[] {
   const answer = expression && onlyAnswer(expression, { ...ALL, ...matched }, budget);
   if (!expression || answer === undefined) return [];
   const { text: value, members } = expression;

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { TrafficRuleSpec } from '../api/index.js';
-import { contradictingPolicies, invertedLimits, openedByConditions, overlappingRules, permittingRules, refusingPolicies, shadowingRules, unmeasuredConditions } from './overlaps.js';
-import { aPolicy, aPolicySet, aRule, aTrafficRule, euOnly } from './testing/builders.js';
+import { invertedLimits, openedByConditions, overlappingRules, permittingRules, refusingPolicies, shadowingRules, unmeasuredConditions } from './overlaps.js';
+import { aPolicySet, aRule, aTrafficRule, euOnly } from './testing/builders.js';
 import type { PolicySet } from './types.js';
 
 const with_ = (...rules: PolicySet['rules']) => aPolicySet({ rules });
@@ -121,86 +121,6 @@ it('tells of a rule about ends that are not cleared for the data', () => {
   const example = 'Process of Restricted data US → US, to an end cleared for Public';
   expect(shadowingRules(with_(aTrafficRule('all', { priority: 900 })), applied)).toEqual([expect.stringContaining(`e.g. ${example};`)]);
   expect(overlappingRules(with_(aTrafficRule('all')), applied)).toEqual([`overlaps TrafficRule all (Green), e.g. ${example}: uncleared (Red) decides`]);
-});
-
-describe('contradictingPolicies', () => {
-  const us = (match = {}) => aPolicy('us', { rules: [aRule({ match, requirement: { regions: ['US'] } })] });
-  it('names the other policy\'s rule and an example that is refused', () => {
-    expect(contradictingPolicies(aPolicySet({ policies: [euOnly] }), us())).toEqual([
-      'rule rule demands US and BisoPolicy geographic-data-sovereignty/eu-data-stays-in-eu demands EU: e.g. Process of Confidential data EU → US is refused',
-    ]);
-  });
-  it.each([
-    ['other classes', { classifications: ['Public'] }],
-    ['other regions', { sourceRegions: ['US'] }],
-  ])('says nothing of policies about %s', (_name, match) => expect(contradictingPolicies(aPolicySet({ policies: [euOnly] }), us(match))).toEqual([]));
-  const shop = { namespaceSelector: { matchLabels: { name: 'shop' } } };
-  it.each<[string, object, object, number]>([
-    ['the same namespaces', shop, shop, 1],
-    ['all namespaces and one', {}, shop, 1],
-    ['other namespaces', shop, { namespaceSelector: { matchLabels: { name: 'lab' } } }, 0],
-    ['other regulations', { ...shop, regulations: ['GDPR'] }, { ...shop, regulations: ['CCPA'] }, 0],
-  ])('compares two rules of one policy about %s', (_name, one, other, count) => {
-    const both = aPolicy('p', { rules: [aRule({ name: 'a', match: one, requirement: { regions: ['EU'] } }), aRule({ name: 'b', match: other, requirement: { regions: ['US'] } })] });
-    expect(contradictingPolicies(aPolicySet({ policies: [both] }), both)).toEqual(Array(count).fill(expect.stringMatching(/^rule a demands EU and BisoPolicy p\/b demands US: /)));
-  });
-  const asking = (name: string, expression: string, more = {}) => aPolicy(name, { rules: [aRule({ match: {}, requirement: { expression, ...more } })] });
-  it('compares an expression with regions, whichever is applied', () => {
-    const notEu = asking('not-eu', 'node.region != "EU"');
-    expect(contradictingPolicies(aPolicySet({ policies: [euOnly] }), notEu)).toEqual([
-      'rule rule demands US, APAC and BisoPolicy geographic-data-sovereignty/eu-data-stays-in-eu demands EU: e.g. Process of Confidential data from EU can run nowhere',
-    ]);
-    expect(contradictingPolicies(aPolicySet({ policies: [notEu] }), euOnly)).toEqual([expect.stringContaining('demands EU and BisoPolicy not-eu/rule demands US, APAC: ')]);
-  });
-  it.each<[string, string, object, RegExp | undefined]>([
-    ['data.classification != "Restricted" || node.region == "EU"', 'node.region == data.sourceRegion', {}, /demands EU and .* demands US: e\.g\. Process of Restricted data from US /],
-    ['node.region != "EU"', 'node.region != "US"', {}, undefined],
-    ['node.region != "EU"', 'node.region != "US"', { regions: ['EU', 'US'] }, /demands US, APAC and .* demands EU: /],
-    ['data.classification != "Restricted" && node.region != "US"', 'node.region == "EU"', {}, undefined],
-    ['node.region == "EU" || pod.priority > 5', 'node.region == "US"', {}, undefined],
-    ['node.region == "EU" || request.operation == "CONNECT"', 'node.region == "US"', {}, /demands EU and .* demands US: /],
-    ['node.region == "EU" || request.operation == "CREATE"', 'node.region == "US"', {}, undefined],
-  ])('compares %s with %s and %j', (mine, theirs, more, told) => {
-    expect(contradictingPolicies(aPolicySet({ policies: [asking('theirs', theirs, more)] }), asking('mine', mine))).toEqual(told ? [expect.stringMatching(told)] : []);
-  });
-  it('names two rules that leave a pod no size', () => {
-    const large = aPolicy('large', { rules: [aRule({ name: 'db', match: { ...shop, classifications: ['Restricted'] }, requirement: { expression: 'pod.cpuMillis >= 8000' } })] });
-    expect(contradictingPolicies(aPolicySet({ policies: [asking('limits', 'pod.cpuMillis <= 4000 && pod.memoryBytes <= 8589934592')] }), large)).toEqual([
-      'no pod meets both rule db and BisoPolicy limits/rule, whatever its pod.cpuMillis: e.g. Process of Restricted data from US (in namespaces with name=shop) can run nowhere',
-    ]);
-  });
-  it.each<[string, string, RegExp | undefined]>([
-    ['pod.cpuMillis <= 4000', 'pod.cpuMillis >= 4000', undefined],
-    ['pod.cpuMillis < 4000', 'pod.cpuMillis >= 4 * 1000', /its pod.cpuMillis: /],
-    ['pod.cpuMillis <= 4000', 'pod.memoryBytes >= 8000', undefined],
-    ['pod.priority < -5', 'pod.priority > 0 || pod.privileged', undefined],
-    ['pod.priority < -5 && !pod.privileged', 'pod.priority > 0 || pod.privileged', /its pod.priority and pod.privileged: /],
-    ['data.classification != "Restricted" || pod.cpuMillis > 100', 'pod.cpuMillis <= 100', /e\.g\. Process of Restricted data /],
-    ['data.classification != "Restricted" && pod.cpuMillis > 100', 'pod.cpuMillis <= 200', undefined],
-    ['node.region == "EU" || pod.cpuMillis > 100', 'pod.cpuMillis <= 100', undefined],
-    ['pod.cpuMillis * 2 > 200', 'pod.cpuMillis <= 100', undefined],
-    ['node.region == "EU" && pod.cpuMillis <= 4000', 'node.region == "US"', /demands EU and .* demands US: /],
-  ])('compares %s with %s', (mine, theirs, told) => {
-    expect(contradictingPolicies(aPolicySet({ policies: [asking('theirs', theirs)] }), asking('mine', mine))).toEqual(told ? [expect.stringMatching(told)] : []);
-  });
-  it('says nothing of limits for other data, or of one that only audits', () => {
-    const limit = (name: string, expression: string, match: object, more = {}) => aPolicy(name, { rules: [aRule({ match, requirement: { expression } })], ...more });
-    const others = [limit('public', 'pod.cpuMillis < 9', { classifications: ['Public'] }), limit('audits', 'pod.cpuMillis < 9', {}, { violationAction: 'audit' })];
-    expect(contradictingPolicies(aPolicySet({ policies: others }), limit('mine', 'pod.cpuMillis > 9', { classifications: ['Internal'] }))).toEqual([]);
-  });
-  it('finds the one limit that contradicts among 500 that do not', () => {
-    const many = Array.from({ length: 500 }, (_, index) => asking(`p${index}`, `pod.cpuMillis <= ${5_000 + index}`));
-    expect(contradictingPolicies(aPolicySet({ policies: [...many, asking('z', 'pod.cpuMillis > 4000')] }), asking('mine', 'pod.cpuMillis <= 4000'))).toEqual([expect.stringContaining('BisoPolicy z/rule')]);
-  });
-  it('still compares regions when expressions have used up the tries', () => {
-    const many = Array.from({ length: 30 }, (_, index) => asking(`p${index}`, 'node.region != "APAC" || data.sourceRegion == data.operationType + data.classification'));
-    expect(contradictingPolicies(aPolicySet({ policies: [...many, euOnly] }), us())).toEqual([expect.stringContaining('geographic-data-sovereignty')]);
-  });
-  it('says nothing of policies about other pods', () => {
-    const mine = us({ podSelector: { matchLabels: { app: 'a' } } });
-    const theirs = aPolicy('eu', { rules: [aRule({ match: { podSelector: { matchLabels: { app: 'b' } } }, requirement: { regions: ['EU'] } })] });
-    expect(contradictingPolicies(aPolicySet({ policies: [theirs] }), mine)).toEqual([]);
-  });
 });
 
 describe('a TrafficRule that permits what a policy refuses', () => {

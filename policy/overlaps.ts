@@ -1,27 +1,14 @@
-// Which other policies and rules speak of the same data as one that is applied: warned of, with an example, because precedence then decides.
-import type { BisoPolicySpec, BisoRule, LabelSelector, TrafficRuleSpec } from '../api/index.js';
-import { CLASSIFICATIONS, OPERATION_TYPES, PLACES } from '../api/labels.js';
+// Which policies and rules speak of the same flows as a TrafficRule: warned of, with an example, because precedence then decides.
+import type { BisoPolicySpec, LabelSelector, TrafficRuleSpec } from '../api/index.js';
+import { CLASSIFICATIONS } from '../api/labels.js';
 import { comparePrecedence } from './compiledPolicySet.js';
-import { disjoint, disjointRegions, disjointSelectors, selectsWithin } from './contradictions.js';
+import { disjointSelectors, selectsWithin } from './contradictions.js';
 import { covers } from './covers.js';
-import { compileExpression, type CompiledExpression } from './expression.js';
-import { askingRegion, excludingEachOther, ofFewValues, placesLeft, wholeBudget, type Budget, type Data } from './expressionTrials.js';
-import { selectorText } from './labelSelector.js';
+import { limited, policySpeaksOf, refusing, REQUESTS, shown, within, type Request } from './exampleRequests.js';
+import { compileExpression } from './expression.js';
 import { anyRegion, coversRegion } from './regions.js';
 import { MINUTES_PER_DAY, minutesOf } from './trafficLight/flowConditions.js';
 import { protocolOf, type Named, type PolicySet } from './types.js';
-
-/** More than a person reads. */
-const MAX_WARNINGS = 5;
-
-interface Request {
-  classification: string;
-  /** Highest class that the destination is cleared for; of a pod's own flow, that of its data. */
-  clearance: string;
-  source: string;
-  destination: string;
-  operation: string;
-}
 
 /** Whether the rule could speak of the request, as far as class, regions and operation tell. */
 function ruleSpeaksOf({ source, destination, operationTypes }: TrafficRuleSpec, request: Request): boolean {
@@ -34,31 +21,8 @@ function ruleSpeaksOf({ source, destination, operationTypes }: TrafficRuleSpec, 
   );
 }
 
-const REQUESTS: readonly Request[] = CLASSIFICATIONS.flatMap((classification) =>
-  PLACES.flatMap((source) =>
-    PLACES.flatMap((destination) => OPERATION_TYPES.map((operation) => ({ classification, clearance: classification, source, destination, operation }))),
-  ),
-);
 /** Those of pods first. */
 const FLOWS: readonly Request[] = [...REQUESTS, ...REQUESTS.flatMap((request) => CLASSIFICATIONS.filter((clearance) => clearance !== request.clearance).map((clearance) => ({ ...request, clearance })))];
-
-const shown = ({ classification, clearance, source, destination, operation }: Request) =>
-  `${operation} of ${classification} data ${source} → ${destination}${clearance === classification ? '' : `, to an end cleared for ${clearance}`}`;
-
-type Scope = Pick<NonNullable<BisoRule['match']>, 'podSelector' | 'namespaceSelector' | 'nodeSelector' | 'regulations' | 'agreements'>;
-const MAX_SCOPE = 120;
-
-/** What an example must be besides, for all of these to match it. */
-function within(...scopes: (Scope | undefined)[]): string {
-  const selected = (kind: keyof Scope & `${string}Selector`) => scopes.map((scope) => selectorText(scope?.[kind]));
-  const named = (kind: 'regulations' | 'agreements') => scopes.map((scope) => scope?.[kind]?.[0] ?? '');
-  const parts = { 'of pods with': selected('podSelector'), 'in namespaces with': selected('namespaceSelector'), 'on nodes with': selected('nodeSelector'), under: named('regulations'), 'under agreement': named('agreements') };
-  const text = Object.entries(parts).flatMap(([words, texts]) => (texts.some(Boolean) ? `${words} ${[...new Set(texts.filter(Boolean))].join()}` : [])).join(' ');
-  return text === '' ? '' : ` (${text.length > MAX_SCOPE ? `${text.slice(0, MAX_SCOPE)}…` : text})`;
-}
-
-const limited = (warnings: string[]) =>
-  warnings.length > MAX_WARNINGS ? [...warnings.slice(0, MAX_WARNINGS), `and ${warnings.length - MAX_WARNINGS} more overlaps`] : warnings;
 
 /** No minute of the day is in both. */
 function disjointWindows(a: Window, b: Window): boolean {
@@ -173,105 +137,8 @@ export function unmeasuredConditions(set: PolicySet, { spec: { light, conditions
   return [`asks for ${asked}, which nothing measures of what pods send, and so ${effect}${unless}; if it is for the traffic light service alone, add request.operation == "FLOW" to conditions.expression`];
 }
 
-/** No pod matches both rules. */
-const apart = (a: BisoRule, b: BisoRule) =>
-  (['podSelector', 'namespaceSelector', 'nodeSelector'] as const).some((kind) => disjointSelectors(a.match?.[kind], b.match?.[kind]));
-
-const refusing = ({ spec }: Named<BisoPolicySpec>) => (spec.violationAction === 'audit' ? [] : spec.rules);
 /** Rules that say where data may be, and refuse what is elsewhere. */
 const demanding = (policy: Named<BisoPolicySpec>) => refusing(policy).filter(({ requirement }) => !anyRegion(requirement.regions));
-
-/** Whether a rule of the policy could speak of the request, as far as class, regions and operation tell. */
-const policySpeaksOf = ({ spec }: Named<BisoPolicySpec>, { match }: BisoRule, request: Request) =>
-  covers(spec.classifications, request.classification) &&
-  coversRegion(spec.regions, request.source) &&
-  covers(match?.classifications, request.classification) &&
-  coversRegion(match?.sourceRegions, request.source) &&
-  coversRegion(match?.destinationRegions, request.destination) &&
-  covers(match?.operationTypes, request.operation);
-
-/** By selectors, regulations and agreements, the second rule matches all that the first does. */
-const matchesWithin = ({ match: narrow = {} }: BisoRule, { match: wide = {} }: BisoRule) =>
-  (['podSelector', 'namespaceSelector', 'nodeSelector'] as const).every((kind) => selectsWithin(narrow[kind], wide[kind])) &&
-  (['regulations', 'agreements'] as const).every((kind) => !wide[kind]?.length || narrow[kind]?.every((one) => covers(wide[kind], one)));
-
-const dataOf = ({ classification, source, operation }: Request): Data => ({ classification, sourceRegion: source, operationType: operation });
-const runsNowhere = ({ operation, classification, source }: Request, scope: string) => `${operation} of ${classification} data from ${source}${scope} can run nowhere`;
-
-interface Placing {
-  rule: BisoRule;
-  asksRegion: boolean;
-  /** For each of REQUESTS, where it may run; undefined where the rule does not speak of it. */
-  places(): (readonly string[] | undefined)[];
-}
-
-/** Rules that say where pods may run, by regions or by an expression, and refuse what is elsewhere. */
-function placing(policy: Named<BisoPolicySpec>, budget: Budget): Placing[] {
-  return refusing(policy).flatMap((rule) => {
-    const asksRegion = askingRegion(rule) !== undefined;
-    let places: ReturnType<Placing['places']> | undefined;
-    const find = (left = placesLeft(rule, budget)) => REQUESTS.map((request) => (policySpeaksOf(policy, rule, request) ? left(dataOf(request)) : undefined));
-    return asksRegion || !anyRegion(rule.requirement.regions) ? [{ rule, asksRegion, places: () => (places ??= find()) }] : [];
-  });
-}
-
-/** A rule that leaves no place forbids such data whatever the other says: that is no contradiction. */
-function noCommonPlace(mine: Placing, theirs: Placing, policy: string): string[] {
-  if ((!mine.asksRegion && !theirs.asksRegion && !disjointRegions(mine.rule.requirement.regions, theirs.rule.requirement.regions)) || apart(mine.rule, theirs.rule)) return [];
-  const [here, there] = [mine.places(), theirs.places()];
-  const at = here.findIndex((places, index) => disjoint(places, there[index]));
-  if (at < 0) return [];
-  const [request, scope] = [REQUESTS[at]!, within(mine.rule.match, theirs.rule.match)];
-  // An expression is asked for each node: a pod that is not pinned to a region is admitted, and waits.
-  const example = mine.asksRegion || theirs.asksRegion ? runsNowhere(request, scope) : `${shown(request)}${scope} is refused`;
-  return [`rule ${mine.rule.name} demands ${here[at]!.join(', ')} and BisoPolicy ${policy}/${theirs.rule.name} demands ${there[at]!.join(', ')}: e.g. ${example}`];
-}
-
-interface Limiting {
-  rule: BisoRule;
-  expression: CompiledExpression;
-  /** What it reads of the pod, as `pod.cpuMillis`. */
-  members: string[];
-  /** For each of REQUESTS. */
-  speaksOf(): boolean[];
-}
-
-/** Rules that limit a pod's size, priority or privileges, and refuse what is beyond. */
-function limiting(policy: Named<BisoPolicySpec>): Limiting[] {
-  return refusing(policy).flatMap((rule) => {
-    const expression = ofFewValues(rule.requirement.expression, 'requirement');
-    if (!expression?.needsPod) return [];
-    let spoken: boolean[] | undefined;
-    return [{ rule, expression, members: expression.members().filter((member) => member.startsWith('pod.')), speaksOf: () => (spoken ??= REQUESTS.map((request) => policySpeaksOf(policy, rule, request))) }];
-  });
-}
-
-function noCommonPod(mine: Limiting, theirs: Limiting, policy: string, budget: Budget): string[] {
-  const shared = mine.members.filter((member) => theirs.members.includes(member));
-  if (shared.length === 0 || budget.steps < 0 || apart(mine.rule, theirs.rule)) return [];
-  const [here, there] = [mine.speaksOf(), theirs.speaksOf()];
-  const common = REQUESTS.filter((_, index) => here[index] && there[index]);
-  if (common.length === 0) return [];
-  const excluding = excludingEachOther([mine.expression, theirs.expression], budget);
-  const request = common.find((one) => excluding(dataOf(one)));
-  if (!request) return [];
-  return [`no pod meets both rule ${mine.rule.name} and BisoPolicy ${policy}/${theirs.rule.name}, whatever its ${shared.join(' and ')}: e.g. ${runsNowhere(request, within(mine.rule.match, theirs.rule.match))}`];
-}
-
-/** Rules that leave a common request none of the places, or none of the pods, that this policy's leave it. Of its own rules, those of which one lies within the other. */
-export function contradictingPolicies({ policies }: PolicySet, applied: Named<BisoPolicySpec>): string[] {
-  function pairwise<T extends { rule: BisoRule }>(rulesOf: (policy: Named<BisoPolicySpec>, budget: Budget) => T[], compare: (mine: T, theirs: T, policy: string, budget: Budget) => string[]): string[] {
-    const budget = wholeBudget();
-    const own = rulesOf(applied, budget);
-    if (own.length === 0) return [];
-    const nested = (a: T, b: T) => matchesWithin(a.rule, b.rule) || matchesWithin(b.rule, a.rule);
-    return [
-      ...own.flatMap((mine, index) => own.slice(index + 1).flatMap((theirs) => (nested(mine, theirs) ? compare(mine, theirs, applied.name, budget) : []))),
-      ...policies.filter(({ name }) => name !== applied.name).flatMap((other) => rulesOf(other, budget).flatMap((theirs) => own.flatMap((mine) => compare(mine, theirs, other.name, budget)))),
-    ];
-  }
-  return limited([...pairwise(placing, noCommonPlace), ...pairwise(limiting, noCommonPod)]);
-}
 
 /** Flows that the TrafficRule permits and the policy refuses for where they go: the first of each of its rules, which is named. */
 function refusedFlows(policy: Named<BisoPolicySpec>, { spec }: Named<TrafficRuleSpec>): { rule: string; flow: string }[] {

@@ -14,6 +14,7 @@ import { exceptionSignatureErrors } from '../../chain/client/exceptionSignatures
 import { hashOfJson } from '../../chain/client/hashOfJson.js';
 import { proposalSignatureErrors } from '../../chain/client/proposalObject.js';
 import { appliedErrors } from '../../policy/appliedErrors.js';
+import { contradictingPolicies } from '../../policy/conflicts.js';
 import { foreignRegions } from '../../policy/contradictions.js';
 import { requiredBy } from '../../policy/court/checkAgreements.js';
 import { emptyNodeSelectors } from '../../policy/emptyNodeSelectors.js';
@@ -23,7 +24,7 @@ import { unknownParameters, validateApplied } from '../../policy/obligationParam
 import type { PodLike } from '../../policy/pod/podLike.js';
 import { readTemplate } from '../../policy/pod/readTemplate.js';
 import type { AdmissionFacts, PolicySet, Violation } from '../../policy/types.js';
-import { contradictingPolicies, invertedLimits, openedByConditions, overlappingRules, permittingRules, refusingPolicies, shadowingRules, unmeasuredConditions } from '../../policy/overlaps.js';
+import { invertedLimits, openedByConditions, overlappingRules, permittingRules, refusingPolicies, shadowingRules, unmeasuredConditions } from '../../policy/overlaps.js';
 import { unsentNotices } from '../../policy/unsentNotices.js';
 import { guard } from '../../policy/violation.js';
 import { notEnforced, workloadGuards } from '../../policy/workloadGuards.js';
