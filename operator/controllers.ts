@@ -12,6 +12,7 @@ import { NamespaceReconciler } from './enforcement/namespaceReconciler.js';
 import { NetworkGate } from './enforcement/networkGate.js';
 import { NetworkReconciler } from './enforcement/networkReconciler.js';
 import type { NodeRegions } from './enforcement/nodeRegions.js';
+import { openersNow } from './enforcement/openedFlows.js';
 import { ReportReconciler } from './enforcement/reportReconciler.js';
 import type { RunningPods } from './enforcement/runningPods.js';
 import { subjectKeyOf, subjectKeyOfWorkload } from './enforcement/subjectKey.js';
@@ -185,7 +186,8 @@ export function createControllers(parts: Parts) {
   });
   const scheduler = begin(new Controller(schedulerReconciler, logger, metrics, { workers: WORKERS.scheduler, ...SCHEDULER_BACKOFF, ...ofPods }));
 
-  const reports = begin(new Controller(new ReportReconciler(api, parts.running, informers.workloads), logger, metrics, { workers: WORKERS.resource }));
+  const openers = () => openersNow({ ...informers, dns: parts.dns });
+  const reports = begin(new Controller(new ReportReconciler(api, parts.running, informers.workloads, openers), logger, metrics, { workers: WORKERS.resource }));
   const report = (pod: Pod) => reports.queue.addAfter(subjectKeyOf(pod), Math.max(REPORT_AFTER_MS, shownAfterMs(workloadKeyOf(pod))));
   informers.workloads.onChange(({ type, object }) => {
     if (type === 'updated' && object.metadata.deletionTimestamp !== undefined) reports.queue.addAfter(subjectKeyOfWorkload(keyOf(object)), REPORT_AFTER_MS);
@@ -236,6 +238,7 @@ export function createControllers(parts: Parts) {
     all,
     /** What is known of a pod has changed: its PolicyReport is written soon. */
     report,
+    openers,
     networks,
     enforcement,
     services,

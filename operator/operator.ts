@@ -15,6 +15,7 @@ import type { ClusterDns } from './enforcement/clusterDns.js';
 import { EnforcementWatch } from './enforcement/enforcementWatch.js';
 import { HiddenPodWatch } from './enforcement/hiddenPodWatch.js';
 import { NodeRegions } from './enforcement/nodeRegions.js';
+import { changesOpeners } from './enforcement/openedFlows.js';
 import { policyResults } from './enforcement/policyResults.js';
 import { RunningPods } from './enforcement/runningPods.js';
 import { catchUpInformers, type Informers } from './informers.js';
@@ -153,7 +154,7 @@ export class Operator {
       dns,
       now,
     });
-    metrics.watchPolicyResults(() => policyResults(this.#running, client.policySet()));
+    metrics.watchPolicyResults(() => policyResults(this.#running, client.policySet(), this.#controllers.openers()));
     const turned = () => {
       this.#controllers.waiting.somethingChanged();
       for (const { addAll } of [this.#controllers.agreements, this.#controllers.policyExceptions]) addAll();
@@ -286,7 +287,11 @@ export class Operator {
     });
     networkPolicies.onChange(({ object }) => this.#controllers.networks.queue.add(object.metadata.namespace ?? ''));
     for (const policies of [networkPolicies, othersNetworkPolicies]) {
-      policies.onChange(({ object }) => this.#watch.cutPods(object.metadata.namespace ?? ''));
+      policies.onChange((change) => {
+        const { namespace = '' } = change.object.metadata;
+        this.#watch.cutPods(namespace);
+        if (changesOpeners(change, this.options.dns)) this.#watch.openedFlows(namespace);
+      });
       policies.onUnread((namespace) => this.#watch.namespace(namespace));
     }
   }

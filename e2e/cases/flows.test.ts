@@ -107,6 +107,7 @@ it('an egress rule opens what is Red: the namespace’s editor is refused it, an
   expect(await openPorts(encrypting, receiver)()).toEqual([]);
   expect(await kubectl(['create', '-f', '-'], allowAll)).toMatchObject({ code: 0, stderr: expect.stringMatching(/OpensFlows[^]*receipt /) });
   await expect.poll(openPorts(encrypting, receiver), patiently).toEqual(BOTH);
+  await expect.poll(async () => (await kubectl(['get', 'polr', 'enc-pod-encrypting', '-n', 'payments', '-o', 'json'])).stdout, patiently).toContain('NetworkPolicy all lets pods send');
   await must(kubectl, ['delete', '-n', 'payments', 'networkpolicy/all', 'trafficrule/us-stays']);
 });
 

@@ -181,6 +181,22 @@ describe('TrafficRules', () => {
     await admin.delete(RESOURCES.TrafficRule.path('not-to-the-us'));
     await gone(RESOURCES.NetworkPolicy, name);
   });
+
+  it('are opened by an egress rule that was there before: the report names it for as long as both are there', async () => {
+    const opening = async () => (await inPayments<PolicyReport>(RESOURCES.PolicyReport, 'enc-workload-talker')).results.flatMap(({ policy, result, properties }) => (properties?.kind === 'NetworkPolicy' ? `${policy} ${result}` : []));
+    const select = (podSelector: object) => admin.patch(RESOURCES.NetworkPolicy.path('from-before', 'payments'), 'application/merge-patch+json', { spec: { podSelector } });
+    await create(RESOURCES.NetworkPolicy, { metadata: { name: 'from-before', namespace: 'payments' }, spec: { podSelector: {}, egress: [{}] } } as KubeObject);
+    const spec = { source: { classifications: ['Internal'] }, destination: { regions: ['US'] }, light: 'Red', priority: 500, clause: { text: 'No.' } };
+    await create(RESOURCES.TrafficRule, { ...sample('TrafficRule'), metadata: { name: 'closed' }, spec } as KubeObject);
+    await soon(async () => expect(await opening()).toEqual(['from-before warn']));
+    await select({ matchLabels: { no: 'body' } });
+    await soon(async () => expect(await opening()).toEqual([]));
+    await select({ matchLabels: null });
+    await soon(async () => expect(await opening()).toEqual(['from-before warn']));
+    await admin.delete(RESOURCES.TrafficRule.path('closed'));
+    await soon(async () => expect(await opening()).toEqual([]));
+    await remove(RESOURCES.NetworkPolicy, 'from-before');
+  });
 });
 
 describe('what somebody changed past admission, as while its configuration was open', () => {

@@ -142,6 +142,12 @@ export class EnforcementWatch {
     for (const pod of this.sources.running.inNamespace(namespace)) if (pod.metadata.labels?.[RUNTIME_LABELS.cut] !== undefined) this.#look(pod);
   }
 
+  /** A NetworkPolicy may have begun or ceased to open what the traffic light closes. */
+  openedFlows(namespace: string): void {
+    const { running, report } = this.sources;
+    for (const pod of running.inNamespace(namespace)) if (running.judged(pod.metadata.uid)) report(pod);
+  }
+
   node(name: string): void {
     this.sources.regions.forget(name);
     for (const uid of this.sources.running.onNode(name)) this.sources.queues.enforcement.queue.add(uid);

@@ -20,9 +20,10 @@ function rulesOf({ spec }: NetworkPolicy, type: 'Ingress' | 'Egress'): Rule[] {
 /** Nearly every namespace lets all its pods ask for names. */
 const onlyAsksForNames = ({ ports = [] }: Rule, names: readonly unknown[]) => ports.length > 0 && ports.every(({ port, endPort = port }) => names.includes(port) && endPort === port);
 
-/** Whether it allows the pods that it selects more than to ask for names. */
-const letsThrough = (policy: NetworkPolicy, dns: ClusterDns): boolean =>
-  rulesOf(policy, 'Ingress').length > 0 || rulesOf(policy, 'Egress').some((rule) => !onlyAsksForNames(rule, [...USUAL_DNS.ports, ...dns.ports]));
+/** Whether it allows the pods that it selects to send more than questions for names. */
+export const letsOut = (policy: NetworkPolicy, dns = USUAL_DNS): boolean => rulesOf(policy, 'Egress').some((rule) => !onlyAsksForNames(rule, [...USUAL_DNS.ports, ...dns.ports]));
+
+const letsThrough = (policy: NetworkPolicy, dns: ClusterDns): boolean => rulesOf(policy, 'Ingress').length > 0 || letsOut(policy, dns);
 
 /** Whether it does what the operator's cut is for: somebody's webhook may add to every policy that pods can ask for names. */
 export const cuts = (policy: NetworkPolicy, dns = USUAL_DNS): boolean =>

@@ -78,9 +78,19 @@ function warnings({ pod, judgement }: Judged): PolicyReport['results'] {
   }));
 }
 
-export function policyReport(subject: Subject, judged: readonly Judged[]): PolicyReport {
+const opening = (policy: string): PolicyReport['results'][number] => ({
+  policy,
+  rule: 'egress',
+  result: 'warn',
+  source: SOURCE,
+  message: `NetworkPolicy ${policy} lets pods send where its egress rules say, whatever the traffic light says; unless that is meant, take these rules out`,
+  properties: { kind: 'NetworkPolicy' },
+});
+
+/** `openers`: others' NetworkPolicies that add to the flows of any of its pods. */
+export function policyReport(subject: Subject, judged: readonly Judged[], openers: readonly string[] = []): PolicyReport {
   const { namespace, name, kind, uid, apiVersion } = subject;
-  const all = [...judged.flatMap(failures), ...judged.flatMap(warnings), ...holding(judged)];
+  const all = [...judged.flatMap(failures), ...openers.map(opening), ...judged.flatMap(warnings), ...holding(judged)];
   const count = (result: Result) => all.filter((one) => one.result === result).length;
   return {
     apiVersion: 'wgpolicyk8s.io/v1alpha2',

@@ -3,6 +3,7 @@ import { expect, it } from 'vitest';
 import type { Pod } from '../../kube/kubeObject.js';
 import { aPolicy, aPolicySet, aRule, NOON, someFacts } from '../../policy/testing/builders.js';
 import { judge } from './judge.js';
+import type { Openers } from './openedFlows.js';
 import { policyResults } from './policyResults.js';
 import { RunningPods } from './runningPods.js';
 
@@ -18,7 +19,7 @@ function runningIn(regions: string[], agreements: (uid: string) => string[] = ()
   });
   return running;
 }
-const shown = (running: RunningPods, of = set) => policyResults(running, of).map(({ kind, policy, result, pods }) => `${kind}/${policy} ${result} ${pods}`).toSorted();
+const shown = (running: RunningPods, of = set, openers: Openers = () => []) => policyResults(running, of, openers).map(({ kind, policy, result, pods }) => `${kind}/${policy} ${result} ${pods}`).toSorted();
 
 it('counts each pod once for a policy, by its gravest result, until it has ended or is gone', () => {
   const running = runningIn(['US', 'US', 'EU']);
@@ -30,4 +31,8 @@ it('counts each pod once for a policy, by its gravest result, until it has ended
 
 it('names neither a policy that is gone, nor agreements that pods make up', () => {
   expect(shown(runningIn(['EU', 'EU'], (uid) => [`made-up-by-${uid}`]), aPolicySet())).toEqual(['Agreement/ fail 2', 'BisoPolicy/ pass 2']);
+});
+
+it('counts the pods whose flows others’ NetworkPolicies open, without naming these', () => {
+  expect(shown(runningIn(['EU', 'EU']), set, ({ metadata }) => (metadata.uid === 'p0' ? ['all', 'db'] : []))).toContain('NetworkPolicy/ warn 1');
 });

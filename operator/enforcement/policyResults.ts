@@ -2,6 +2,7 @@
 import type { PolicySet, Verdict } from '../../policy/types.js';
 import type { PolicyResult } from '../runtime/metrics.js';
 import { isOver } from '../scheduler/decide.js';
+import type { Openers } from './openedFlows.js';
 import type { RunningPods } from './runningPods.js';
 
 type Result = [kind: string, name: string, result: string];
@@ -16,14 +17,15 @@ const resultsOf = ({ violations, obligations, exceptions = [], evaluated }: Verd
 ];
 
 /** A pod counts once for each policy. Only what the ledger has is named: a pod can name any agreement. */
-export function policyResults(running: RunningPods, { policies, rules, agreements }: PolicySet): PolicyResult[] {
+export function policyResults(running: RunningPods, { policies, rules, agreements }: PolicySet, openers: Openers): PolicyResult[] {
   const known = new Set(Object.entries({ BisoPolicy: policies, TrafficRule: rules, Agreement: agreements }).flatMap(([kind, all]) => all.map(({ name }) => `${kind}/${name}`)));
   const counts = new Map<string, PolicyResult>();
   for (const pod of running.all()) {
     const judged = running.judged(pod.metadata.uid);
     if (!judged || isOver(pod)) continue;
     const seen = new Set<string>();
-    for (const [kind, name, result] of resultsOf(judged.judgement.verdict)) {
+    const opened = openers(pod).map((name): Result => ['NetworkPolicy', name, 'warn']);
+    for (const [kind, name, result] of [...resultsOf(judged.judgement.verdict), ...opened]) {
       const policy = known.has(`${kind}/${name}`) ? name : '';
       const key = `${kind}/${policy}`;
       if (seen.has(key)) continue;

@@ -13,6 +13,7 @@ import { keyOf, RESOURCES, type KubeObject, type Pod } from '../../kube/kubeObje
 import { pagesOf } from '../../kube/pagesOf.js';
 import { serverSideApply } from '../../kube/serverSideApply.js';
 import { MANAGED_SELECTOR } from './networkPolicies.js';
+import type { Openers } from './openedFlows.js';
 import { dated, policyReport, type Judged, type PolicyReport, type Subject } from './policyReport.js';
 import type { RunningPods } from './runningPods.js';
 import { subjectOf } from './subjectKey.js';
@@ -58,6 +59,7 @@ export class ReportReconciler implements Reconciler {
     private readonly api: KubeApi,
     private readonly running: RunningPods,
     private readonly workloads: Informer<Workload>,
+    private readonly openersNow: () => Openers = () => () => [],
   ) {}
 
   async reconcile(key: string): Promise<PassResult> {
@@ -66,9 +68,10 @@ export class ReportReconciler implements Reconciler {
     const judged = this.#judgedOf(pods).toSorted((a, b) => (a.pod < b.pod ? -1 : 1));
     const subject = this.#subject({ namespace, kind, name }, pods, judged);
     if (!subject || judged.length === 0) return this.#ended(key, pods.length);
-    const isClean = kind !== 'Workload' && !this.#written.has(key) && judged.every(hasNothingToReport);
+    const openers = [...new Set(pods.flatMap(this.openersNow()))].toSorted();
+    const isClean = kind !== 'Workload' && !this.#written.has(key) && openers.length === 0 && judged.every(hasNothingToReport);
     if (isClean && this.#hasNone(key, subject, pods)) return { quiet: NO_REPORT };
-    const report = policyReport(subject, judged);
+    const report = policyReport(subject, judged, openers);
     const hash = hashOfJson([report, endingOwners(subject, pods)]);
     const holdsMs = this.#holdsMs(key, hash);
     if (holdsMs > 0) return { quiet: 'the report says so already', ...again(holdsMs) };
