@@ -1,5 +1,6 @@
 // The operator: watches the cluster and the chain, and turns every change of either into keys for its controllers.
 import { hashOfJson } from '../chain/client/hashOfJson.js';
+import { ChainClock } from '../chain/client/chainClock.js';
 import type { ChainClient } from '../chain/client/types.js';
 import { stateKeys, type Genesis, type NodeRecord } from '../chain/types.js';
 import { protocolOf } from '../policy/types.js';
@@ -22,7 +23,6 @@ import { catchUpInformers, type Informers } from './informers.js';
 import { Journal } from './journal/journal.js';
 import { JournalStore, type JournalPlace } from './journal/journalStore.js';
 import { LeftAside } from './leftAside.js';
-import { ChainClock } from './ledger/chainClock.js';
 import { ChainFeed } from './ledger/chainFeed.js';
 import { ChainWriter } from './ledger/chainWriter.js';
 import { groupOf } from './ledger/decisionBook.js';

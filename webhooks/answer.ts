@@ -91,7 +91,7 @@ async function gather(request: AdmissionRequest, check: Check, context: CheckCon
   return kept && { asked, facts: kept };
 }
 
-/** null: the request is not the check's concern. When policies change under the question, it is asked once more, from its facts on. */
+/** null: the request is not the check's concern. When policies change under the question, or the clock turns out to be off, it is asked once more, from its facts on. */
 async function decide(request: AdmissionRequest, { check, asked }: Registration, context: AnswerContext): Promise<Recorded | null> {
   const gathered = await gather(request, check, context);
   if (gathered === null) return null;
@@ -103,6 +103,7 @@ async function decide(request: AdmissionRequest, { check, asked }: Registration,
     try {
       return { facts, verdict, receiptId: await recordVerdict(request, { facts, verdict }, context) };
     } catch (error) {
+      if (context.clock.refused(error, facts.time) && attempt < ATTEMPTS) continue;
       if (isPolicyRace(error) && attempt < ATTEMPTS) await otherPolicySet(context.client, verdict.policyHeight);
       // A failure would let it through.
       else if (verdict.decision !== 'allow' && asked !== 'evictions' && isLetThrough(request, context)) return { facts, verdict, receiptId: null, isUnrecorded: true };

@@ -254,6 +254,17 @@ describe('the webhook server', () => {
     expect((await create(pod())).code).toBe(0);
   });
 
+  it.each([120_000, -120_000])('with a clock that is %i ms off, loses no answer and gives verdicts at the validators’ time', async (offMs) => {
+    await end('SIGKILL');
+    server = spawn(process.execPath, ['--import', `data:text/javascript,const { now } = Date; Date.now = () => now() + ${offMs};`, MAIN, ...flags()], { stdio: 'ignore' });
+    onTestFinished(() => end('SIGKILL').then(start));
+    await ready(ports[1]!);
+    const pods = [pod(), pod(), pod()];
+    expect(await Promise.all(pods.map(create))).toMatchObject(pods.map(() => ({ code: 0, stderr: '' })));
+    for (const { metadata } of pods) expect(await receiptOf(metadata.name)).toMatchObject({ outcome: 'allowed' });
+    expect(await refusalOf(await create(inTheUs()))).toMatchObject({ code: 'RefusedByPolicy' });
+  });
+
   it('leaves a receipt of what was done to its registration while it did not run, and none of a start that finds it as it was', async () => {
     const both = async () => [await told('ValidatingWebhookConfiguration'), await told('MutatingWebhookConfiguration')];
     await end('SIGKILL');

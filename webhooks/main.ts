@@ -15,6 +15,7 @@ import { loadKeyFile } from '../chain/client/keyFile.js';
 import { TransportError } from '../chain/client/transport.js';
 import type { ChainClient } from '../chain/client/types.js';
 import { untilReached } from '../chain/client/untilReached.js';
+import { VerdictClock } from '../chain/client/verdictClock.js';
 import { SILENT_MS, type KubeApi, type KubeApiOptions } from '../kube/kubeApi.js';
 import { kubeApiFor } from '../kube/kubeApiFor.js';
 import { answerMutating, answerValidating } from './answer.js';
@@ -67,7 +68,8 @@ async function run(config: WebhookConfig): Promise<void> {
   const api = openApi(config.kubeconfig);
   const lookups = openApi(config.kubeconfig, { timeoutMs: LOOKUP_MS });
   const client = openChain(config, logger);
-  const missed = new MissedPolicies({ api, client, logger, blockTimeMs: config.genesis.consensus.blockTimeMs, now: Date.now });
+  const clock = new VerdictClock({ client, logger });
+  const missed = new MissedPolicies({ api, client, logger, blockTimeMs: config.genesis.consensus.blockTimeMs, now: clock.now });
   let ready = false;
   const health = createHealthServer({ notReady: () => (ready ? missed.fault : 'the chain is not followed yet'), metrics: () => metrics.registry.metrics() });
   await listen(health, { host: config.host, port: config.metricsPort, flag: '--metrics-port' }, badConfig);
@@ -86,7 +88,8 @@ async function run(config: WebhookConfig): Promise<void> {
     lastLabels: (name) => namespaces.lastLabels(name),
     ...liveObjects(lookups),
     namespaces: () => namespaces.all(),
-    now: Date.now,
+    now: clock.now,
+    clock,
     operatorUser: config.operatorUser,
     hostNamespaces: config.hostNamespaces,
   };

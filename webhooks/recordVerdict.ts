@@ -2,6 +2,7 @@
 import type { Backlog } from '../api/backlog.js';
 import type { ChainError } from '../chain/client/chainError.js';
 import type { ChainClient, Submission } from '../chain/client/types.js';
+import type { VerdictClock } from '../chain/client/verdictClock.js';
 import { VERDICT_WINDOW_MS, type Payloads } from '../chain/types.js';
 import type { AdmissionRequest } from './admission/review.js';
 import type { CheckContext } from './checks/check.js';
@@ -20,6 +21,8 @@ export class TooManyWait extends Error {
 
 export interface AnswerContext extends CheckContext {
   backlog: Backlog;
+  /** The one that gives `now`. */
+  clock: Pick<VerdictClock, 'refused'>;
 }
 
 /** Who shares a part of the room. Pods that are made without pause hold up no drain, and no change of their Workload; with more kinds, one namespace could have nearly all. */

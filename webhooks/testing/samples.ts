@@ -80,6 +80,7 @@ export function testContext(chain = new ScriptedChain(policySet())): AnswerConte
   return {
     client: chain,
     backlog: new Backlog(BACKLOG_BYTES),
+    clock: { refused: () => false },
     placements: new PlacementBook(),
     persons: new PersonalNames({ keep: () => Promise.resolve() }),
     namespaceLabels: (name) => (NAMESPACES[name] ? Promise.resolve(NAMESPACES[name]) : Promise.reject(new Error(`namespace ${name} cannot be read`))),

@@ -67,6 +67,7 @@ export class WebhookStand {
       hostNamespaces: HOST_NAMESPACES,
       ...liveObjects(this.#api),
       now: Date.now,
+      clock: { refused: () => false },
       operatorUser: OPERATOR_USER,
     };
     const app = createApp(

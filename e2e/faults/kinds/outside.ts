@@ -7,12 +7,14 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Address } from '../../../chain/node/config.js';
 import { aptInstall } from '../../cluster/shell/aptInstall.js';
 import { waitFor } from '../../stack/waitFor.js';
-import { VALIDATORS, validatorName } from '../bed.js';
+import { VALIDATORS, validatorName, WEBHOOKS, type Bed } from '../bed.js';
 import type { Fault, FaultContext } from '../fault.js';
 
 /** Debian's package libfaketime. */
 const fakeTime = () => ['/usr/lib/x86_64-linux-gnu/faketime/libfaketime.so.1', '/usr/lib/aarch64-linux-gnu/faketime/libfaketime.so.1', '/usr/lib/faketime/libfaketime.so.1'].find((file) => existsSync(file));
-const JUMP_SECONDS = 3_600;
+const withoutFakeTime = () => (fakeTime() ? undefined : 'libfaketime is not installed');
+/** An hour ago, the API server's certificate was not valid yet. */
+const JUMP_SECONDS = { validator: 3_600, webhooks: 180 };
 const JUMPED_MS = 4_000;
 const CONNECTIONS = 10_000;
 const AT_ONCE = 100;
@@ -25,25 +27,39 @@ export async function installFakeTime(log: (text: string) => void): Promise<void
   await aptInstall(['libfaketime'], log).catch((error: unknown) => log(`libfaketime: ${(error as Error).message}`));
 }
 
-async function jump({ bed, random }: FaultContext): Promise<string> {
-  const validator = random(VALIDATORS);
-  const name = validatorName(validator);
+/** Starts programs anew with a clock of their own, which is so many seconds ahead, then as many behind, then right; `meanwhile` is done with each. */
+async function jump(bed: Bed, names: readonly string[], seconds: number, meanwhile: () => Promise<unknown>): Promise<void> {
   const clock = path.join(bed.stateDir, 'clock');
   writeFileSync(clock, '+0');
-  await bed.keeper.hold(name);
-  // Only the wall clock jumps: a machine's monotonic clock does not.
-  bed.keeper.release(name, { LD_PRELOAD: fakeTime()!, FAKETIME_TIMESTAMP_FILE: clock, FAKETIME_DONT_FAKE_MONOTONIC: '1', DONT_FAKE_MONOTONIC: '1', FAKETIME_CACHE_DURATION: '1' });
+  const restart = async (environment?: Record<string, string>) => {
+    for (const name of names) {
+      await bed.keeper.hold(name);
+      bed.keeper.release(name, environment);
+      await bed.ready();
+    }
+  };
   try {
-    await bed.ready();
-    for (const offset of [`+${JUMP_SECONDS}`, `-${JUMP_SECONDS}`, '+0']) {
+    // Only the wall clock jumps: a machine's monotonic clock does not.
+    await restart({ LD_PRELOAD: fakeTime()!, FAKETIME_TIMESTAMP_FILE: clock, FAKETIME_DONT_FAKE_MONOTONIC: '1', DONT_FAKE_MONOTONIC: '1', FAKETIME_CACHE_DURATION: '1' });
+    for (const offset of [`+${seconds}`, `-${seconds}`, '+0']) {
       writeFileSync(clock, offset);
       await sleep(JUMPED_MS);
+      await meanwhile();
     }
   } finally {
-    await bed.keeper.hold(name);
-    bed.keeper.release(name);
+    await restart();
   }
+}
+
+async function validatorsJump({ bed, random }: FaultContext): Promise<string> {
+  const validator = random(VALIDATORS);
+  await jump(bed, [validatorName(validator)], JUMP_SECONDS.validator, () => Promise.resolve());
   return `validator ${validator}, an hour ahead, an hour behind, and right again while it ran`;
+}
+
+async function webhooksJump({ bed, load }: FaultContext): Promise<string> {
+  await jump(bed, WEBHOOKS, JUMP_SECONDS.webhooks, () => waitFor('an answer while the webhooks’ clock has jumped', () => load.createPod(), { timeoutMs: 20_000 }));
+  return 'both replicas, three minutes ahead, three behind, and right again; pods were answered each time';
 }
 
 /** One connection that says something no program understands, or nothing. */
@@ -73,7 +89,8 @@ function nonsense(turn: number): Uint8Array {
 }
 
 export const outsideFaults: Fault[] = [
-  { kind: 'clock jumps', impossible: () => (fakeTime() ? undefined : 'libfaketime is not installed'), inject: jump },
+  { kind: 'clock jumps', impossible: withoutFakeTime, inject: validatorsJump },
+  { kind: 'webhooks’ clock jumps', impossible: withoutFakeTime, inject: webhooksJump },
   {
     kind: 'webhook certificate expired',
     async inject({ bed, load }) {

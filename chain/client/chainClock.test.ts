@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { ChainClient } from '../../chain/client/types.js';
+import type { ChainClient } from './types.js';
 import { ChainClock } from './chainClock.js';
 
 it('goes by the time of blocks, on between them, and never back', () => {

@@ -1,5 +1,5 @@
 // What time it is for the validators: policies hold by it. By this machine's own clock, which may be wrong, pods would be stopped under agreements that are in force.
-import type { ChainClient } from '../../chain/client/types.js';
+import type { ChainClient } from './types.js';
 
 export class ChainClock {
   /** Time of the latest block, ms since the epoch, and when it came, by `uptime`. */
