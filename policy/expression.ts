@@ -97,6 +97,8 @@ const remembered = new Map<string, WeakRef<Compilation>>();
 /** What a new WeakRef names stays alive for that turn of the event loop (ECMA-262, AddToKeptObjects), in which a whole block is executed. */
 const MAX_BYTES_A_TURN = 32 * 2 ** 20;
 let bytesThisTurn = 0;
+/** The real one: on a test's faked timers the count would never begin anew, also for the tests after it. */
+const afterThisTurn = setImmediate;
 
 /** About the most heap that it takes compiled: each node of its tree has a word or sign of its own, and there are at most 300; a macro brings more. Validators refuse policies by this. */
 export function compiledBytes(text: string): number {
@@ -111,7 +113,7 @@ export function compileExpression(text: string, use: ExpressionUse = 'requiremen
   if (known) return known;
   const compilation = compile(text, use, functions);
   if (bytesThisTurn > MAX_BYTES_A_TURN) return compilation;
-  if (bytesThisTurn === 0) setImmediate(() => (bytesThisTurn = 0)).unref();
+  if (bytesThisTurn === 0) afterThisTurn(() => (bytesThisTurn = 0)).unref();
   bytesThisTurn += compiledBytes(text);
   if (remembered.size >= MAX_REMEMBERED) remembered.delete(remembered.keys().next().value!);
   remembered.set(key, new WeakRef(compilation));
