@@ -39,7 +39,7 @@ export function createMetrics() {
   let policyResults: (() => PolicyResult[]) | undefined;
   new Gauge({
     name: 'enc_operator_policy_results',
-    help: 'Running pods by their gravest result for a policy, rule or agreement, as in PolicyReports: fail, warn, skip, pass. What is none of those on the ledger has no name. Only the leader has series.',
+    help: 'Running pods by their gravest result for a policy, rule or agreement, as in PolicyReports: fail, warn, skip, pass. What is none of those on the ledger has no name, as the kind NetworkPolicy: that of somebody else, which opens flows. Only the leader has series.',
     labelNames: ['kind', 'policy', 'result'],
     registers,
     collect() {
