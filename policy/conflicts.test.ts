@@ -96,6 +96,10 @@ describe('contradictingPolicies', () => {
       'rule rule demands US, APAC, BisoPolicy not-us/rule demands EU, APAC and BisoPolicy west/rule demands US, EU: e.g. Process of Restricted data from US can run nowhere',
     ]);
   });
+  it('says where the data is sent, if a rule matches by that', () => {
+    const sent = aPolicy('sent', { rules: [aRule({ match: { destinationRegions: ['APAC'] }, requirement: { expression: 'node.region == "US"' } })] });
+    expect(contradictingPolicies(aPolicySet({ policies: [euOnly] }), sent)).toEqual([expect.stringContaining('e.g. Process of Confidential data from EU that is sent to APAC can run nowhere')]);
+  });
   const inNamespaces = (...values: string[]) => ({ namespaceSelector: { matchExpressions: [{ key: 'name', operator: 'In', values }] } });
   it.each<[string, object, object, object, number]>([
     ['one namespace in common', inNamespaces('a', 'b'), inNamespaces('b', 'c'), inNamespaces('b', 'd'), 1],

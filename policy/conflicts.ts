@@ -18,7 +18,12 @@ const matchesWithin = ({ match: narrow = {} }: BisoRule, { match: wide = {} }: B
   (['regulations', 'agreements'] as const).every((kind) => !wide[kind]?.length || narrow[kind]?.every((one) => covers(wide[kind], one)));
 
 const dataOf = ({ classification, source, operation }: Request): Data => ({ classification, sourceRegion: source, operationType: operation });
-const runsNowhere = ({ operation, classification, source }: Request, scope: string) => `${operation} of ${classification} data from ${source}${scope} can run nowhere`;
+
+function runsNowhere({ operation, classification, source, destination }: Request, ...rules: RuleOf[]): string {
+  const matches = rules.map(({ rule }) => rule.match);
+  const sent = matches.every((match) => anyRegion(match?.destinationRegions)) ? '' : ` that is sent to ${destination}`;
+  return `${operation} of ${classification} data from ${source}${sent}${within(...matches)} can run nowhere`;
+}
 
 interface RuleOf {
   /** Its policy's name. */
@@ -49,9 +54,9 @@ function noCommonPlace(mine: Placing, theirs: Placing): string[] {
   const [here, there] = [mine.places(), theirs.places()];
   const at = here.findIndex((places, index) => disjoint(places, there[index]));
   if (at < 0) return [];
-  const [request, scope] = [REQUESTS[at]!, within(mine.rule.match, theirs.rule.match)];
+  const request = REQUESTS[at]!;
   // An expression is asked for each node: a pod that is not pinned to a region is admitted, and waits.
-  const example = mine.asksRegion || theirs.asksRegion ? runsNowhere(request, scope) : `${shown(request)}${scope} is refused`;
+  const example = mine.asksRegion || theirs.asksRegion ? runsNowhere(request, mine, theirs) : `${shown(request)}${within(mine.rule.match, theirs.rule.match)} is refused`;
   return [`rule ${mine.rule.name} demands ${here[at]!.join(', ')} and ${nameOf(theirs)} demands ${there[at]!.join(', ')}: e.g. ${example}`];
 }
 
@@ -72,7 +77,7 @@ function noPlaceOfThree(mine: Placing, others: readonly Placing[], budget: Budge
     if (budget.steps < 0) return [];
     if (!three) continue;
     const [own, first, second] = three.map(({ places }) => places()[at]!.join(', '));
-    const example = runsNowhere(REQUESTS[at]!, within(...three.map(({ rule }) => rule.match)));
+    const example = runsNowhere(REQUESTS[at]!, ...three);
     return [`rule ${mine.rule.name} demands ${own}, ${nameOf(three[1])} demands ${first} and ${nameOf(three[2])} demands ${second}: e.g. ${example}`];
   }
   return [];
@@ -106,7 +111,7 @@ function noCommonPod(mine: Limiting, theirs: Limiting, budget: Budget): string[]
   const excluding = excludingEachOther([mine.expression, theirs.expression], budget);
   const request = common.find((one) => excluding(dataOf(one)));
   if (!request) return [];
-  return [`no pod meets both rule ${mine.rule.name} and ${nameOf(theirs)}, whatever its ${shared.join(' and ')}: e.g. ${runsNowhere(request, within(mine.rule.match, theirs.rule.match))}`];
+  return [`no pod meets both rule ${mine.rule.name} and ${nameOf(theirs)}, whatever its ${shared.join(' and ')}: e.g. ${runsNowhere(request, mine, theirs)}`];
 }
 
 /** Rules that leave a common request none of the places, or none of the pods, that this policy's leave it. Of its own rules, those of which one lies within the other. */

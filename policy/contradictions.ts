@@ -82,8 +82,11 @@ export function disjointSelectors(a: LabelSelector | undefined, b: LabelSelector
 }
 
 /** No labels satisfy all, although each two of them may have some in common. */
-export const selectNothingTogether = (selectors: readonly (LabelSelector | undefined)[]): boolean =>
-  summaryOf({ matchExpressions: selectors.flatMap((selector) => requirementsOf(selector ?? {})) } as LabelSelector).impossibleKey !== undefined;
+export function selectNothingTogether(selectors: readonly (LabelSelector | undefined)[]): boolean {
+  const all = selectors.flatMap((selector) => (selector ? [summaryOf(selector).byKey] : []));
+  const listed = new Set(all.flatMap((byKey) => [...byKey].flatMap(([key, { values }]) => (values ? [key] : []))));
+  return listed.values().map((key) => leftByAll(all.flatMap((byKey) => byKey.get(key) ?? []))).some((left) => excludeEachOther(left, left));
+}
 
 const NEGATED: Readonly<Record<string, string>> = { In: 'NotIn', NotIn: 'In', Exists: 'DoesNotExist', DoesNotExist: 'Exists' };
 

@@ -79,6 +79,15 @@ it('reckons no constant that grows with each loop', () => {
   expect(ofFewValues(`[9].all(n, ${text})`, 'requirement')).toBeUndefined();
 });
 
+const twenty = (item: (index: number) => string) => `[${Array.from({ length: 20 }, (_, index) => item(index)).join()}]`;
+it.each([
+  ['that are never evaluated', `pod.cpuMillis > 0 && [].all(z, ${[...'abcde'].reduce((body) => `${twenty(() => 'n')}.all(n, ${body})`, 'pod.cpuMillis != n').replace(twenty(() => 'n'), twenty(String))})`],
+  ['of a text', `${twenty((i) => `"${i}"`)}.all(a, ${twenty((i) => `a + "-${i}"`)}.all(b, ${twenty((i) => `b + "-${i}"`)}.all(c, !namespaceObject.name.contains(c))))`],
+])('makes no thousands of constants %s', (_name, text) => {
+  expect(compileExpression(text).ok).toBe(true);
+  expect(ofFewValues(text, 'requirement')).toBeUndefined();
+});
+
 it('gives up on more parts of a text than there is time for', () => {
   const parts = Array.from({ length: 60 }, (_, index) => `"p${index}."`);
   const budget = wholeBudget();

@@ -26,6 +26,8 @@ export const AT_PLACEMENT: Values = { ...ALL, 'request.operation': ['CREATE'] };
 const MOST_STEPS = 100_000;
 /** To make the facts of one try. */
 export const STEPS_A_TRY = 100;
+/** For each further value in them. */
+const STEPS_A_PATH = 5;
 export interface Budget {
   steps: number;
 }
@@ -74,8 +76,8 @@ export const pathsOf = (expressions: readonly Triable[]): string[] => [...new Se
 
 /** For each combination, whether all of them hold; not so where one misses a label, which refuses. Ends with undefined where one fails otherwise, or the budget is spent. */
 function* answers(expressions: readonly Triable[], values: Values, budget: Budget): Generator<boolean | undefined> {
-  const steps = expressions.reduce((sum, { cost }) => sum + cost('whole', ONE_CONTAINER).steps, STEPS_A_TRY);
   const usesAt = Map.groupBy(expressions.flatMap(({ uses }) => uses), ({ path }) => path);
+  const steps = expressions.reduce((sum, { cost }) => sum + cost('whole', ONE_CONTAINER).steps, STEPS_A_TRY + STEPS_A_PATH * (usesAt.size - 1));
   for (const combination of combinations([...usesAt.keys()], (path) => values[path] ?? samplesOf(typeAt(path)!, usesAt.get(path)!))) {
     if ((budget.steps -= steps) < 0) return yield undefined;
     const input = inputOf(combination);

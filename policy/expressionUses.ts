@@ -10,20 +10,24 @@ export interface Use {
   test: 'equals' | 'order' | 'startsWith' | 'endsWith' | 'contains' | 'other';
   constants: readonly Constant[];
 }
-/** What the variable of a loop stands for: the items of a path, constants, or null for what is made of other values. */
-type Scope = ReadonlyMap<string, string | readonly Constant[] | null>;
+interface Scope {
+  /** What the variable of a loop stands for: the items of a path, constants, or null for what is made of other values. */
+  variables: ReadonlyMap<string, string | readonly Constant[] | null>;
+  /** How many constants may still be made, in the whole expression. */
+  room: { left: number };
+}
 
 /** No pod is without one. */
 const LISTS: readonly (string | undefined)[] = ['pod.images', 'pod.containers'];
 const TESTS: Readonly<Record<string, Use['test']>> = { '==': 'equals', '!=': 'equals', '<': 'order', '<=': 'order', '>': 'order', '>=': 'order' };
 const SEARCHES = ['startsWith', 'endsWith', 'contains'] as const;
-/** Characters of a constant that is reckoned. Through loops in loops, one could grow to gigabytes. */
-const LONGEST = 512;
+/** Through loops in loops, constants could grow to gigabytes, in number or in length, also where they are never evaluated. What is beyond counts as no constant. */
+const MOST = { constants: 1_000, characters: 512 };
 const ARITHMETIC = { '+': (a: bigint, b: bigint) => a + b, '-': (a: bigint, b: bigint) => a - b, '*': (a: bigint, b: bigint) => a * b };
 
-function pathOf(node: ASTNode, scope: Scope): string | undefined {
+function pathOf(node: ASTNode, scope: Pick<Scope, 'variables'>): string | undefined {
   if (node.op === 'id') {
-    const bound = scope.has(node.args) ? scope.get(node.args) : node.args;
+    const bound = scope.variables.has(node.args) ? scope.variables.get(node.args) : node.args;
     return typeof bound === 'string' ? bound : undefined;
   }
   const lookup = node.op === 'in' ? undefined : lookupOf(node);
@@ -34,8 +38,13 @@ function pathOf(node: ASTNode, scope: Scope): string | undefined {
 
 /** All that it can be, if that is written down: also as `8 * 1024`, or as `registry + "/"` in a loop over a list of them. */
 function constantsOf(node: ASTNode, scope: Scope): readonly Constant[] | undefined {
+  const all = scope.room.left < 0 ? undefined : written(node, scope);
+  return all && (scope.room.left -= all.length) >= 0 ? all : undefined;
+}
+
+function written(node: ASTNode, scope: Scope): readonly Constant[] | undefined {
   if (node.op === 'value') return typeof node.args === 'bigint' || typeof node.args === 'string' ? [node.args] : undefined;
-  if (node.op === 'id') return [scope.get(node.args)].find((bound) => Array.isArray(bound));
+  if (node.op === 'id') return [scope.variables.get(node.args)].find((bound) => Array.isArray(bound));
   if (node.op === '-_') return reckoned('-', [0n], constantsOf(node.args, scope));
   return node.op === '+' || node.op === '-' || node.op === '*' ? reckoned(node.op, constantsOf(node.args[0], scope), constantsOf(node.args[1], scope)) : undefined;
 }
@@ -43,7 +52,7 @@ function constantsOf(node: ASTNode, scope: Scope): readonly Constant[] | undefin
 function reckoned(op: keyof typeof ARITHMETIC, left: readonly Constant[] | undefined, right: readonly Constant[] | undefined): Constant[] | undefined {
   if (!left || !right || (left.length > 1 && right.length > 1)) return undefined;
   const all = left.flatMap((a) => right.map((b) => (typeof a === 'bigint' && typeof b === 'bigint' ? ARITHMETIC[op](a, b) : `${a}${b}`)));
-  return all.every((one) => String(one).length <= LONGEST) ? all : undefined;
+  return all.every((one) => String(one).length <= MOST.characters) ? all : undefined;
 }
 
 function itemsOf(node: ASTNode, scope: Scope): Constant[] | undefined {
@@ -78,11 +87,11 @@ function usesIn(node: ASTNode, scope: Scope): Use[] {
   if (node.op !== 'rcall' || !LOOPS.includes(node.args[0])) return testsIn(node, scope) ?? below(node).flatMap((one) => usesIn(one, scope));
   const [, range, [variable, ...body]] = node.args;
   const list = pathOf(range, scope);
-  const inner = new Map(scope).set(variable!.args as string, LISTS.includes(list) ? `${list}[]` : (itemsOf(range, scope) ?? null));
-  return [...(LISTS.includes(list) ? [] : usesIn(range, scope)), ...body.flatMap((one) => usesIn(one, inner))];
+  const variables = new Map(scope.variables).set(variable!.args as string, LISTS.includes(list) ? `${list}[]` : (itemsOf(range, scope) ?? null));
+  return [...(LISTS.includes(list) ? [] : usesIn(range, scope)), ...body.flatMap((one) => usesIn(one, { ...scope, variables }))];
 }
 
-const isList = (node: ASTNode) => LISTS.includes(pathOf(node, new Map()));
+const isList = (node: ASTNode) => LISTS.includes(pathOf(node, { variables: new Map() }));
 
 /**
  * How many images or containers it can take for the node not to give `wanted`; Infinity unless it only asks something of each, as by `all` or `!exists`.
@@ -101,5 +110,5 @@ function itemsToFail(node: ASTNode, wanted: boolean): number {
 
 /** Of a tree whose types fit. Undefined where pods with one container do not show all that it can answer. */
 export function usesOf(tree: ASTNode): Use[] | undefined {
-  return itemsToFail(tree, true) <= 1 ? usesIn(tree, new Map()) : undefined;
+  return itemsToFail(tree, true) <= 1 ? usesIn(tree, { variables: new Map(), room: { left: MOST.constants } }) : undefined;
 }

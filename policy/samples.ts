@@ -10,9 +10,8 @@ export function hasSamples(type: string | undefined, { test, constants }: Use): 
   return type === 'bool' || ((type === 'string' || type === 'label') && test !== 'other' && test !== 'order');
 }
 
-function* subsetsOf([first, ...others]: readonly string[]): Generator<string[]> {
-  if (first === undefined) return yield [];
-  for (const rest of subsetsOf(others)) yield* [rest, [first, ...rest]];
+function* subsetsOf(all: readonly string[]): Generator<string[]> {
+  for (let bits = 0; bits < 2 ** all.length; bits++) yield all.filter((_, index) => Math.floor(bits / 2 ** index) % 2 === 1);
 }
 
 /** A text that equals no constant is as its longest known beginning, the known parts that it has and its longest known end, kept apart by a character that no constant has. */
