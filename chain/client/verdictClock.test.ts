@@ -28,18 +28,20 @@ it.each([[HOUR, '3600 s ahead of'], [-120_000, '120 s behind']])('goes by the ch
   expect(clock.now()).toBe(NOON + 6_000);
 });
 
-it('goes by the machine in a halt, and back to that when a validator has made it believe old blocks', () => {
-  const { clock } = clockWith(0, HOUR);
+it('goes by the machine in a halt, and back to that when the time of old blocks is refused too', () => {
+  const { clock, world } = clockWith(0, HOUR);
   expect(clock.now()).toBe(NOON);
   clock.refused(stale, clock.now());
   expect(clock.now()).toBe(NOON - HOUR);
   expect(clock.refused(stale, clock.now())).toBe(true);
   expect(clock.now()).toBe(NOON);
+  clock.refused(stale, clock.now());
+  expect(world.warnings).toHaveLength(1);
 });
 
-it('changes nothing for another reason, or where both clocks agree', () => {
+it('changes nothing for another reason, on the word of one validator, or where both clocks agree', () => {
   const { clock } = clockWith(HOUR);
-  for (const error of [refusal('VerdictMismatch'), new Error('StaleVerdict')]) expect(clock.refused(error, clock.now())).toBe(false);
+  for (const error of [refusal('VerdictMismatch'), new ChainError('Unreachable', '', stale.details)]) expect(clock.refused(error, clock.now())).toBe(false);
   expect(clock.now()).toBe(NOON + HOUR);
   const right = clockWith(20_000).clock;
   expect(right.refused(stale, right.now())).toBe(false);
