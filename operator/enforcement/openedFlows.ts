@@ -10,26 +10,34 @@ import type { ClusterDns } from './clusterDns.js';
 import { flowsPolicyName, type NetworkPolicy } from './networkPolicies.js';
 import { letsOut } from './openedBy.js';
 
+/** Stands for those that the operator does not see: whoever may edit a NetworkPolicy can make it too large, or unreadable. */
+export const UNSEEN = '*';
 /** Their names, in order. */
 export type Openers = (pod: Pod) => string[];
 
 export interface NetworkPolicies {
   /** The operator's. */
-  networkPolicies: Pick<Informer<NetworkPolicy>, 'get'>;
+  networkPolicies: Pick<Informer<NetworkPolicy>, 'get' | 'whyUnread'>;
   /** Indexed by namespace. */
-  othersNetworkPolicies: Pick<Informer<NetworkPolicy>, 'byIndex'>;
+  othersNetworkPolicies: Pick<Informer<NetworkPolicy>, 'byIndex' | 'whyUnread'>;
   dns?: ClusterDns | undefined;
 }
 
 /** For one look at many pods: it remembers what each namespace has. */
 export function openersNow({ networkPolicies, othersNetworkPolicies, dns }: NetworkPolicies): Openers {
-  const byNamespace = new Map<string, NetworkPolicy[]>();
+  const byNamespace = new Map<string, { lettingOut: NetworkPolicy[]; missesOwn: boolean; missesOthers: boolean }>();
+  const lookAt = (namespace: string) => ({
+    lettingOut: othersNetworkPolicies.byIndex(namespace).filter((policy) => letsOut(policy, dns)),
+    missesOwn: networkPolicies.whyUnread(namespace) !== undefined,
+    missesOthers: othersNetworkPolicies.whyUnread(namespace) !== undefined,
+  });
   return (pod) => {
     const { namespace, labels = {} } = pod.metadata;
     const limits = flowsPolicyName({ classification: labels[LABELS.dataClassification] ?? '', sourceRegion: labels[LABELS.dataRegion] ?? '' });
-    if (isOver(pod) || !networkPolicies.get(`${namespace}/${limits}`)) return [];
-    const lettingOut = byNamespace.getOrInsertComputed(namespace, () => othersNetworkPolicies.byIndex(namespace).filter((policy) => letsOut(policy, dns)));
-    return lettingOut.filter(({ spec }) => selects(spec['podSelector'] as LabelSelector, labels)).map(({ metadata }) => metadata.name).toSorted();
+    const { lettingOut, missesOwn, missesOthers } = byNamespace.getOrInsertComputed(namespace, lookAt);
+    if (isOver(pod) || !(missesOwn || networkPolicies.get(`${namespace}/${limits}`))) return [];
+    const names = lettingOut.filter(({ spec }) => selects(spec['podSelector'] as LabelSelector, labels)).map(({ metadata }) => metadata.name);
+    return [...names, ...(missesOwn || missesOthers ? [UNSEEN] : [])].toSorted();
   };
 }
 

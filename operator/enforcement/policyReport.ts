@@ -3,6 +3,7 @@ import type { KubeObject } from '../../kube/kubeObject.js';
 import type { ReceiptReference } from '../../api/index.js';
 import { LIGHTS_ANNOTATION, MANAGED } from './networkPolicies.js';
 import type { Judgement } from './judge.js';
+import { UNSEEN } from './openedFlows.js';
 
 type Result = 'pass' | 'fail' | 'warn' | 'error' | 'skip';
 
@@ -83,7 +84,9 @@ const opening = (policy: string): PolicyReport['results'][number] => ({
   rule: 'egress',
   result: 'warn',
   source: SOURCE,
-  message: `NetworkPolicy ${policy} lets pods send where its egress rules say, whatever the traffic light says; unless that is meant, take these rules out`,
+  message: policy === UNSEEN
+    ? 'a NetworkPolicy of the namespace is too large or cannot be read, and may open what the traffic light closes; the operator\'s log says which'
+    : `NetworkPolicy ${policy} lets pods send where its egress rules say, whatever the traffic light says; unless that is meant, take these rules out`,
   properties: { kind: 'NetworkPolicy' },
 });
 
