@@ -2,7 +2,7 @@
 // It reaches into the pinned CEL library; expressionMeter.test.ts notices if that changes.
 import type { ASTNode } from '@marcbachmann/cel-js';
 import { SEARCHES, TEXT_PER_STEP } from './expressionCost.js';
-import { isNode, LOOPS } from './expressionRules.js';
+import { childrenOf, LOOPS } from './expressionRules.js';
 
 type Hook = (first: unknown, second: unknown, third: unknown, fourth: unknown) => unknown;
 /** What the library has made of a node once its types are checked. */
@@ -17,10 +17,11 @@ interface Checked {
 const checkedOf = (node: ASTNode): Checked => (node as unknown as Checked).meta.alternate ?? (node as unknown as Checked);
 
 /** The nodes below: those that are evaluated once with it at most, and those that are a part of their own. */
-function divided({ op, args }: ASTNode): [own: ASTNode[], parts: ASTNode[]] {
+function divided(node: ASTNode): [own: ASTNode[], parts: ASTNode[]] {
+  const { op, args } = node;
   if (op === '?:') return [[args[0]], args.slice(1)];
   if (op === 'rcall' && LOOPS.includes(args[0])) return [[args[1]], args[2].slice(1)];
-  return [([args] as unknown[]).flat(3).filter(isNode), []];
+  return [childrenOf(node), []];
 }
 
 const isText = (value: unknown): value is string | Uint8Array => typeof value === 'string' || value instanceof Uint8Array;

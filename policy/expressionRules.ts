@@ -20,6 +20,9 @@ const FUNCTIONS: readonly string[] = [
 
 export const isNode = (value: unknown): value is ASTNode => typeof value === 'object' && value !== null && 'op' in value && 'args' in value;
 
+/** The nodes directly below it. */
+export const childrenOf = ({ args }: ASTNode): ASTNode[] => ([args] as unknown[]).flat(3).filter(isNode);
+
 /** The node and all below it, in the order of the text. */
 export function nodesOf(value: unknown, found: ASTNode[] = []): ASTNode[] {
   if (Array.isArray(value)) for (const item of value) nodesOf(item, found);

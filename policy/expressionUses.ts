@@ -1,6 +1,6 @@
 // What an expression does with each value that it reads. Where it only holds one against constants, a few stand for all (expressionTrials.ts).
 import type { ASTNode } from '@marcbachmann/cel-js';
-import { isNode, lookupOf, LOOPS, nodesOf } from './expressionRules.js';
+import { childrenOf, lookupOf, LOOPS, nodesOf } from './expressionRules.js';
 
 export type Constant = string | bigint;
 export interface Use {
@@ -72,19 +72,17 @@ function testsIn(node: ASTNode, scope: Scope): Use[] | undefined {
     return search && held(node.args[1], search, constantsOf(node.args[2][0]!, scope));
   }
   if (node.op === 'in') return held(node.args[0], 'equals', itemsOf(node.args[1], scope)) ?? keysIn(pathOf(node.args[1], scope), constantsOf(node.args[0], scope));
-  const [test, [a, b]] = [TESTS[node.op], below(node)];
+  const [test, [a, b]] = [TESTS[node.op], childrenOf(node)];
   return test && (held(a!, test, constantsOf(b!, scope)) ?? held(b!, test, constantsOf(a!, scope)));
 }
 
 const keysIn = (map: string | undefined, keys: readonly Constant[] | undefined): Use[] | undefined =>
   map === undefined ? undefined : keys?.map((key) => ({ path: `${map}.${key}`, test: 'equals', constants: [] }));
 
-const below = ({ args }: ASTNode): ASTNode[] => ([args] as unknown[]).flat(3).filter(isNode);
-
 function usesIn(node: ASTNode, scope: Scope): Use[] {
   const path = pathOf(node, scope);
   if (path !== undefined) return [{ path, test: 'other', constants: [] }];
-  if (node.op !== 'rcall' || !LOOPS.includes(node.args[0])) return testsIn(node, scope) ?? below(node).flatMap((one) => usesIn(one, scope));
+  if (node.op !== 'rcall' || !LOOPS.includes(node.args[0])) return testsIn(node, scope) ?? childrenOf(node).flatMap((one) => usesIn(one, scope));
   const [, range, [variable, ...body]] = node.args;
   const list = pathOf(range, scope);
   const variables = new Map(scope.variables).set(variable!.args as string, LISTS.includes(list) ? `${list}[]` : (itemsOf(range, scope) ?? null));
