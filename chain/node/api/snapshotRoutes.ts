@@ -7,7 +7,7 @@ import type { Parameter, Route } from './route.js';
 
 const number = (name: string, description: string): Parameter => ({ name, in: 'path', description, type: 'integer', required: true });
 
-/** Each takes some 12 MB, and one of the threads that also write votes. */
+/** Each holds a few copies of up to 4 MB, and takes one of the threads that also write votes. */
 const READ_AT_ONCE = 2;
 
 export function snapshotRoutes({ snapshots }: Pick<ApiContext, 'snapshots'>): Route[] {

@@ -13,7 +13,7 @@ import type { Fault, FaultContext } from '../fault.js';
 /** Debian's package libfaketime. */
 const fakeTime = () => ['/usr/lib/x86_64-linux-gnu/faketime/libfaketime.so.1', '/usr/lib/aarch64-linux-gnu/faketime/libfaketime.so.1', '/usr/lib/faketime/libfaketime.so.1'].find((file) => existsSync(file));
 const withoutFakeTime = () => (fakeTime() ? undefined : 'libfaketime is not installed');
-/** An hour ago, the API server's certificate was not valid yet. */
+/** Of webhooks, more than validators take, and little enough for the API server's new certificate to be valid. */
 const JUMP_SECONDS = { validator: 3_600, webhooks: 180 };
 const JUMPED_MS = 4_000;
 const CONNECTIONS = 10_000;
