@@ -73,7 +73,7 @@ export class Load {
 
   async start(): Promise<void> {
     await this.#client.start();
-    this.#loops = [this.#every(CHAIN_EVERY_MS, () => this.#chain()), this.#every(FLOW_EVERY_MS, () => this.#flow()), this.#every(POD_EVERY_MS, () => this.createPod()), this.#look()];
+    this.#loops = [this.#every(CHAIN_EVERY_MS, () => this.#chain()), this.#every(FLOW_EVERY_MS, () => this.decideFlow()), this.#every(POD_EVERY_MS, () => this.createPod()), this.#look()];
   }
 
   async stop(): Promise<void> {
@@ -161,7 +161,8 @@ export class Load {
     }
   }
 
-  async #flow(): Promise<void> {
+  /** Resolves with whether it was decided and recorded. Never rejects. */
+  async decideFlow(): Promise<boolean> {
     const body = JSON.stringify({ data: { classification: 'Internal' }, source: { region: 'EU' }, destination: { region: 'EU' } });
     try {
       const answer = await fetch(`http://127.0.0.1:${this.bed.layout.ports.trafficLight}/v1/decisions`, { method: 'POST', headers: { 'content-type': 'application/json' }, body, signal: AbortSignal.timeout(10_000) });
@@ -170,8 +171,10 @@ export class Load {
       if (receiptId === undefined) throw new Error(`${answer.status} ${text}`);
       this.#transactions.add(receiptId);
       this.answers.flow.acknowledged++;
+      return true;
     } catch (error) {
       refuse(this.answers.flow, error);
+      return false;
     }
   }
 

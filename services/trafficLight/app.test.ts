@@ -6,6 +6,7 @@ import { unendingPost } from '../../api/testing/unendingPost.js';
 import { ChainError } from '../../chain/client/chainError.js';
 import { isStaleAt } from '../../chain/client/isStaleAt.js';
 import type { Submission } from '../../chain/client/types.js';
+import { VerdictClock } from '../../chain/client/verdictClock.js';
 import type { Payloads } from '../../chain/types.js';
 import { evaluateFlow } from '../../policy/trafficLight/evaluateFlow.js';
 import { aPolicy, aPolicySet, aRule, aTrafficRule } from '../../policy/testing/builders.js';
@@ -20,23 +21,28 @@ const submitted: Payloads['flow.decision'][] = [];
 let failures: unknown[] = [];
 const faults: unknown[] = [];
 let headAgeMs = 0;
+const NOON = Date.UTC(2026, 5, 1, 12);
+let aheadMs = 0;
 const client = {
+  head: () => ({ timestamp: NOON }),
+  onBlock: () => undefined,
   policySet: () => policies,
   submit: (_type: string, payload: unknown): Promise<Submission> => {
-    const failure = failures.shift();
+    const failure = (payload as Payloads['flow.decision']).request.time === NOON ? failures.shift() : new ChainError('Refused', 'no', { refusal: { code: 'StaleVerdict', message: 'no' } });
     if (failure !== undefined) return Promise.reject(failure as Error);
     submitted.push(payload as Payloads['flow.decision']);
     return Promise.resolve({ receiptId: 'ab'.repeat(32), operationId: '', acknowledgements: [{}, {}] as never, finalised: () => Promise.reject(new Error('nobody waits')) });
   },
 };
 const took: number[] = [];
+const clock = new VerdictClock({ client: client as never, logger: { warn: () => undefined }, own: () => NOON + aheadMs, uptime: () => 0 });
 let server: Server;
 let url = '';
 beforeAll(async () => {
   const app = createApp({
-    now: () => Date.UTC(2026, 5, 1, 12),
+    now: clock.now,
     records: true,
-    decide: (request, record, waits) => decide(request, record, { waits, client: client as never, took: (ms) => took.push(ms), isStale: () => isStaleAt(0, 2_000, headAgeMs) }),
+    decide: (request, record, waits) => decide(request, record, { waits, client: client as never, clock, took: (ms) => took.push(ms), isStale: () => isStaleAt(0, 2_000, headAgeMs) }),
     ready: () => true,
     status: () => Promise.resolve({ mode: 'real-time' }),
     metrics: createMetrics(),
@@ -52,6 +58,7 @@ beforeEach(() => {
   submitted.length = 0;
   failures = [];
   headAgeMs = 0;
+  aheadMs = 0;
   policies = aPolicySet({ rules: [yellow] });
 });
 
@@ -118,6 +125,14 @@ describe('POST /v1/decisions', () => {
     failures = [new ChainError('Refused', 'stale', { refusal: { code: 'StalePolicyHeight', message: 'stale' } } as never)];
     expect((await post(flow)).status).toBe(200);
     expect(submitted).toHaveLength(1);
+  });
+
+  it("decides a whole batch again by the chain's time where validators refuse that of its clock, with what has not expired by that", async () => {
+    aheadMs = 3_600_000;
+    policies = aPolicySet({ rules: [aTrafficRule('until', { ...yellow.spec, obligations: [{ type: 'expire', parameters: { at: new Date(NOON + 60_000).toISOString() } }] })] });
+    const { body } = await post({ flows: [flow, flow, flow] }, '/v1/decisions/batch');
+    expect(body.decisions.map(({ state, request }) => [state, request.time])).toEqual(Array.from({ length: 3 }, () => ['Yellow', NOON]));
+    expect(submitted.map(({ request }) => request)).toEqual(body.decisions.map(({ request }) => request));
   });
 
   it('lets others be heard between the decisions of a batch that takes long', async () => {

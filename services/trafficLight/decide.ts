@@ -3,6 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Waits } from '../../api/backlog.js';
 import { isPolicyRace } from '../../chain/client/refusals.js';
 import type { ChainClient } from '../../chain/client/types.js';
+import type { VerdictClock } from '../../chain/client/verdictClock.js';
 import { evaluateFlow, type FlowRequest } from '../../policy/trafficLight/evaluateFlow.js';
 import type { Verdict } from '../../policy/types.js';
 
@@ -39,6 +40,8 @@ export class StalePolicies extends Error {
 
 export interface Deciding {
   client: Pick<ChainClient, 'policySet' | 'submit'>;
+  /** The one that gave the request its time. */
+  clock: Pick<VerdictClock, 'now' | 'refused'>;
   /** Tells how long the decision itself took, ms. */
   took: (milliseconds: number) => void;
   isStale: () => boolean;
@@ -65,7 +68,8 @@ function decisionOf(request: FlowRequest, verdict: Verdict, recorded: Decision['
 }
 
 /** Throws ChainError when a decision that is to be recorded cannot be, and StalePolicies for one that no validator would check: then there is none. */
-export async function decide(request: FlowRequest, record: boolean, { client, took, isStale, waits }: Deciding): Promise<Decision> {
+export async function decide(asked: FlowRequest, record: boolean, { client, clock, took, isStale, waits }: Deciding): Promise<Decision> {
+  let request = asked;
   for (let attempt = 1; ; attempt++) {
     const began = performance.now();
     const verdict = evaluateFlow(client.policySet(), request);
@@ -77,8 +81,10 @@ export async function decide(request: FlowRequest, record: boolean, { client, to
       waits(submission.finalised());
       return decisionOf(request, verdict, { receiptId: submission.receiptId, acknowledgements: submission.acknowledgements.length });
     } catch (error) {
-      if (!isPolicyRace(error) || attempt === ATTEMPTS) throw error;
-      await sleep(RACE_PAUSE_MS);
+      if (attempt === ATTEMPTS) throw error;
+      if (clock.refused(error, request.time)) request = { ...request, time: clock.now() };
+      else if (isPolicyRace(error)) await sleep(RACE_PAUSE_MS);
+      else throw error;
     }
   }
 }

@@ -14,6 +14,7 @@ import { ChainError } from '../../chain/client/chainError.js';
 import { isStaleAt } from '../../chain/client/isStaleAt.js';
 import { loadKeyFile } from '../../chain/client/keyFile.js';
 import { untilReached } from '../../chain/client/untilReached.js';
+import { VerdictClock } from '../../chain/client/verdictClock.js';
 import { createApp } from './app.js';
 import { readConfig, type TrafficLightConfig } from './config.js';
 import { decide, StalePolicies } from './decide.js';
@@ -43,14 +44,16 @@ async function run(config: TrafficLightConfig): Promise<void> {
     metrics.seconds.observe(milliseconds / 1_000);
     if (milliseconds > config.decisionLatencyMs) metrics.slow.inc();
   };
+  // By this machine's clock, whatever validators have said of it: old blocks that are doled out look like a clock that is ahead.
   const isStale = () => isStaleAt(client.policyHead().timestamp, config.genesis.consensus.blockTimeMs, Date.now());
   let ready = false;
+  // What has expired for the validators has for a clock that is behind.
+  const clock = new VerdictClock({ client, logger, own: () => Math.max(Date.now(), ready ? client.head().timestamp : 0) });
   const app = createApp({
-    // What has expired for the validators has for a clock that is behind.
-    now: () => Math.max(Date.now(), ready ? client.head().timestamp : 0),
+    now: clock.now,
     records: config.pipelineMode === 'real-time',
     async decide(request, record, waits) {
-      const decision = await decide(request, record, { client, took, isStale, waits });
+      const decision = await decide(request, record, { client, clock, took, isStale, waits });
       metrics.decisions.inc({ light: decision.state, recorded: String(record) });
       logger.debug('decided', { decisionId: request.decisionId, state: decision.state, receiptId: decision.recorded?.receiptId });
       return decision;

@@ -13,8 +13,8 @@ import type { Fault, FaultContext } from '../fault.js';
 /** Debian's package libfaketime. */
 const fakeTime = () => ['/usr/lib/x86_64-linux-gnu/faketime/libfaketime.so.1', '/usr/lib/aarch64-linux-gnu/faketime/libfaketime.so.1', '/usr/lib/faketime/libfaketime.so.1'].find((file) => existsSync(file));
 const withoutFakeTime = () => (fakeTime() ? undefined : 'libfaketime is not installed');
-/** Of webhooks, more than validators take, and little enough for the API server's new certificate to be valid. */
-const JUMP_SECONDS = { validator: 3_600, webhooks: 180 };
+/** Of webhooks and traffic light, more than validators take, and little enough for the API server's new certificate to be valid. */
+const JUMP_SECONDS = { validator: 3_600, deciders: 180 };
 const JUMPED_MS = 4_000;
 const CONNECTIONS = 10_000;
 const AT_ONCE = 100;
@@ -57,9 +57,10 @@ async function validatorsJump({ bed, random }: FaultContext): Promise<string> {
   return `validator ${validator}, an hour ahead, an hour behind, and right again while it ran`;
 }
 
-async function webhooksJump({ bed, load }: FaultContext): Promise<string> {
-  await jump(bed, WEBHOOKS, JUMP_SECONDS.webhooks, () => waitFor('an answer while the webhooks’ clock has jumped', () => load.createPod(), { timeoutMs: 20_000 }));
-  return 'both replicas, three minutes ahead, three behind, and right again; pods were answered each time';
+async function decidersJump({ bed, load }: FaultContext): Promise<string> {
+  const answered = async () => (await load.createPod()) && load.decideFlow();
+  await jump(bed, [...WEBHOOKS, 'traffic-light'], JUMP_SECONDS.deciders, () => waitFor('answers about a pod and a flow while clocks have jumped', answered, { timeoutMs: 20_000 }));
+  return 'three minutes ahead, three behind, and right again; pods and flows were answered each time';
 }
 
 /** One connection that says something no program understands, or nothing. */
@@ -90,7 +91,7 @@ function nonsense(turn: number): Uint8Array {
 
 export const outsideFaults: Fault[] = [
   { kind: 'clock jumps', impossible: withoutFakeTime, inject: validatorsJump },
-  { kind: 'webhooks’ clock jumps', impossible: withoutFakeTime, inject: webhooksJump },
+  { kind: 'clocks of webhooks and traffic light jump', impossible: withoutFakeTime, inject: decidersJump },
   {
     kind: 'webhook certificate expired',
     async inject({ bed, load }) {
