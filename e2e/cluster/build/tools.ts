@@ -4,7 +4,7 @@ import { ClusterError } from '../clusterError.js';
 import { clusterSources } from '../clusterSources.js';
 
 export interface Tool {
-  /** Also the folder beside its go.mod with a main.go, where the module has no program. */
+  /** Also the folder beside its go.mod with a main.go, where the module has no program, or one with far more than is needed. */
   name: string;
   /** The folder under tools/ with its go.mod, unless that is tools/ itself. A peer of a benchmark has its own, so that it is built with the libraries of its release. */
   pinnedIn?: string;
@@ -86,13 +86,13 @@ export const tools: readonly Tool[] = [
   {
     name: 'coredns',
     module: 'github.com/coredns/coredns',
-    binaries: { coredns: 'github.com/coredns/coredns' },
+    binaries: { coredns: 'enc.local/tools/coredns' },
     linkVersion: (version) => [`github.com/coredns/coredns/coremain.GitCommit=${version}`],
   },
   {
     name: 'kube-router',
     module: 'github.com/cloudnativelabs/kube-router/v2',
-    binaries: { 'kube-router': 'github.com/cloudnativelabs/kube-router/v2/cmd/kube-router' },
+    binaries: { 'kube-router': 'enc.local/tools/kube-router' },
     linkVersion: () => [],
   },
   {

@@ -34,14 +34,9 @@ spec:
           image: enc.local/kube-router:1
           imagePullPolicy: Never
           args:
-            - --run-router=false
-            - --run-firewall=true
-            - --run-service-proxy=false
             - --service-cluster-ip-range=10.97.0.0/16
             # Changes are applied when they happen; writing all rules anew takes a second of processor time.
             - --iptables-sync-period=1m
-            - --health-port=0
-            - --metrics-port=0
           env:
             - name: NODE_NAME
               valueFrom: { fieldRef: { fieldPath: spec.nodeName } }

@@ -27,14 +27,9 @@ export interface FirewallSettings {
 export function kubeRouter({ command, kubeconfig, node }: FirewallSettings): Component {
   const arguments_ = flags({
     kubeconfig,
-    'run-router': false,
-    'run-firewall': true,
-    'run-service-proxy': false,
     'service-cluster-ip-range': network.services,
     // Changes of pods and policies are followed at once; this is for rules that somebody else removed.
     'iptables-sync-period': '1m',
-    'health-port': 0,
-    'metrics-port': 0,
   });
   return { program: { name: 'kube-router', command, arguments: arguments_, inputs: [kubeconfig], environment: { NODE_NAME: node } }, ready: isEnforcing };
 }
