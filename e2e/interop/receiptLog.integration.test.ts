@@ -1,5 +1,5 @@
 // The receipt log as others read it: a Go program with golang.org/x/mod/sumdb and go-securesystemslib checks checkpoint, tiles, proofs and envelope.
-import { spawn, spawnSync } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import type { Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -21,7 +21,7 @@ import { MerkleFrontier } from '../../receipts/merkle/merkleFrontier.js';
 import { PAYLOAD_TYPE } from '../../receipts/types.js';
 import type { Genesis } from '../../chain/types.js';
 import { checkout } from '../stack/layout.js';
-import { goEnvironment } from '../cluster/config.js';
+import { goBuild } from '../cluster/build/goCommand.js';
 
 const { chainId, set, keys } = testSet(4);
 const key = keys[0]!.ed25519;
@@ -36,8 +36,7 @@ let input: Record<string, unknown>;
 beforeAll(async () => {
   directory = mkdtempSync(path.join(tmpdir(), 'enc-interop-'));
   reader = path.join(directory, 'reader');
-  const built = spawnSync('go', ['build', '-buildvcs=false', '-o', reader, '.'], { cwd: path.join(checkout, 'e2e/interop/reader'), env: goEnvironment(), encoding: 'utf8' });
-  expect(built.status, built.stderr).toBe(0);
+  await goBuild('the reader', path.join(checkout, 'e2e/interop/reader'), ['-o', reader, '.'], console.log);
   const log = MerkleFrontier.empty();
   const tree = SparseMerkleTree.fromEntries([]);
   store = await BlockStore.open(mkdtempSync(path.join(directory, 'blocks-')), { chainId, genesisHash: 'g', header: testHeader(0, log, tree.rootHex), state: [] });

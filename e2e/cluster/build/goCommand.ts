@@ -41,7 +41,10 @@ function compilerMemory(): NodeJS.ProcessEnv {
   return process.availableMemory() / availableParallelism() >= 3 * 2 ** 30 ? { GOGC: 'off', GOMEMLIMIT: '2GiB' } : {};
 }
 
-/** `go build -v` in `folder`; counts compiled packages into the log while it runs. Throws 'build-failed' with the end of its output. */
+/**
+ * `go build -v` in `folder`; counts compiled packages into the log while it runs. Throws 'build-failed' with the end of its output.
+ * With a flag that reaches the compiler, as `-trimpath` does, nothing is shared with the other builds, not even the standard library.
+ */
 export function goBuild(what: string, folder: string, arguments_: string[], log: Log): Promise<void> {
   const began = Date.now();
   let packages = 0;

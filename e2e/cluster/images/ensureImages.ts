@@ -51,7 +51,7 @@ export async function ensureImages({ cacheDir, log }: BuildContext): Promise<Ima
       const began = Date.now();
       const unfinished = path.join(folder, `.${name}.${process.pid}`);
       try {
-        await goBuild(`image ${image.reference}`, source, ['-trimpath', '-ldflags', '-s -w', '-o', unfinished, '.'], log);
+        await goBuild(`image ${image.reference}`, source, ['-ldflags', '-s -w', '-o', unfinished, '.'], log);
         const archive = dockerArchive({ ...image, program: name, architecture: go.platform.split('/')[1]! }, readFileSync(unfinished));
         writeFileSync(`${unfinished}.tar`, archive);
         renameSync(`${unfinished}.tar`, file);
