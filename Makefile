@@ -55,10 +55,10 @@ test-image: build ## build the image twice, by the Dockerfile and by make image,
 	npx vitest run --project image
 
 e2e: build ## the mainnet on real nodes: kind, the chart, and its cases (CLUSTER=local: on this machine without kind; existing: in your cluster; IP_FAMILY=ipv6 or dual)
-	CLUSTER=$${CLUSTER:-kind} npx vitest run --project mainnet
+	CLUSTER=$${CLUSTER:-kind} npx vitest run --project mainnet --reporter verbose
 
 e2e-addons: build ## the chart on kind with cert-manager and with metrics-server for its autoscaler
-	CLUSTER=kind npx vitest run --project addons
+	CLUSTER=kind npx vitest run --project addons --reporter verbose
 
 lint-chart: build ## helm lint, the rendered chart against three Kubernetes versions, checkov, tests of the alerts
 	@node dist/scripts/lint-chart.js

@@ -48,7 +48,7 @@ async function run(mainnet: RunningMainnet): Promise<Row[]> {
   });
   await sleep(STARTED_AFTER_MS);
   const rows = await measure(mainnet, 'first minute', MINUTE_MS);
-  const load = new AdmissionLoad(mainnet);
+  const load = new AdmissionLoad(mainnet, 'dense');
   load.start();
   await sleep(WORK_MS);
   console.log(`${(await load.stop()).answers} pods were admitted or refused`);

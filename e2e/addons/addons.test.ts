@@ -55,7 +55,7 @@ async function untilReplicas(count: number): Promise<void> {
 
 /** Every request meanwhile is answered, and rightly; no receipt is lost, and no replica takes what the others do for tampering. */
 async function expectUnnoticed(what: string, work: () => Promise<void>): Promise<void> {
-  const result = await underLoad(mainnet, what, work);
+  const result = await underLoad(mainnet, what, 'dense', work);
   expect(result.unanswered).toEqual([]);
   await expectNothingLost(mainnet, result);
   expect(await logged(mainnet.kubectl, 'ConfigurationTampered')).toEqual([]);

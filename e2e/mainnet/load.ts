@@ -22,8 +22,12 @@ const LABELS = { 'enc.metanode.io/data-classification': 'Restricted', 'enc.metan
 const ANNOTATIONS = { 'enc.metanode.io/agreements': 'payments-agreement' };
 const PODS = '/api/v1/namespaces/payments/pods';
 const WORKERS = 3;
-/** Of each between two creates: the mainnet shares the machine. */
-const PAUSE_MS = 400;
+/**
+ * Of each between two creates. `dense` finds a short gap in the answers. With all that follows from its pods it takes most of two slow cores,
+ * so `light` is for what lasts minutes and needs these itself.
+ */
+const PAUSE_MS = { dense: 400, light: 2_000 };
+export type Pace = keyof typeof PAUSE_MS;
 /** Hundreds that wait for a node would be asked about again and again. Not one by one: for each that goes, kube-router writes all rules of every node anew. */
 const DELETE_EVERY_MS = 15_000;
 
@@ -53,7 +57,10 @@ export class AdmissionLoad {
 
   readonly #api: KubeApi;
 
-  constructor(private readonly mainnet: RunningMainnet) {
+  constructor(
+    private readonly mainnet: RunningMainnet,
+    private readonly pace: Pace,
+  ) {
     this.#api = kubeApiFromFile(mainnet.cluster.kubeconfig);
   }
 
@@ -73,13 +80,15 @@ export class AdmissionLoad {
   }
 
   async #work(worker: number): Promise<void> {
+    const pauseMs = PAUSE_MS[this.pace];
+    await sleep((pauseMs * worker) / WORKERS);
     for (let turn = 0; this.#running; turn++) {
       const bad = turn % 2 === 1;
       const name = `load-${worker}-${turn}`;
       const refusal = await refusalOf(this.#api.create(PODS, pod(name, bad ? this.mainnet.cluster.realNodes[0] : undefined)));
       this.#judge(name, bad, refusal);
       if (!refusal) this.#admitted.push(name);
-      await sleep(PAUSE_MS);
+      await sleep(pauseMs);
     }
   }
 

@@ -110,7 +110,7 @@ describe('a mainnet that helm installed', () => {
     const was = await runningImages(mainnet.kubectl);
     const before = Math.max(...(await heights()));
     let mixed = new Set<string>();
-    const result = await underLoad(mainnet, 'upgrade', async () => {
+    const result = await underLoad(mainnet, 'upgrade', 'light', async () => {
       mixed = await mixedDuring(mainnet.cluster.kubeconfig, () => mainnet.chart.upgrade({ image: PRESENT_IMAGE, ...validators(VALIDATORS) }));
     });
     expect(await mainnet.chart.installed()).not.toBe(`mainnet-${previous.version}`);
@@ -128,7 +128,7 @@ describe('a mainnet that helm installed', () => {
   });
 
   it('replaces its webhooks under load, and every request is answered', async () => {
-    const result = await underLoad(mainnet, 'new webhooks', async () => {
+    const result = await underLoad(mainnet, 'new webhooks', 'dense', async () => {
       await must(mainnet.kubectl, ['rollout', 'restart', `statefulset/${RELEASE}-webhooks`, '-n', NAMESPACE]);
       await waitForReady(mainnet.kubectl);
     });
@@ -189,7 +189,7 @@ describe('a mainnet that helm installed', () => {
     const began = Date.now();
     const step = (what: string) => console.log(`    ${seconds(Date.now() - began)}: ${what}`);
     const logs: string[] = [];
-    const result = await underLoad(mainnet, '4 → 7 → 4', async () => {
+    const result = await underLoad(mainnet, '4 → 7 → 4', 'light', async () => {
       // No link is opened to who is no member: the new pods wait, and so are not ready.
       await mainnet.chart.upgrade(validators(7), { wait: false });
       expect(await set.inForce()).toEqual(four);

@@ -55,7 +55,8 @@ export async function preparePreviousVersion(folder: string): Promise<PreviousVe
   const lock = (root: string) => readFileSync(path.join(root, 'package-lock.json'), 'utf8');
   if (lock(folder) === lock(checkout)) symlinkSync(path.join(checkout, 'node_modules'), path.join(folder, 'node_modules'));
   else await runCommand('npm', ['ci', '--no-audit', '--no-fund', '--loglevel=error'], { cwd: folder, timeoutMs: COMPILE_WITHIN_MS });
-  await runCommand(path.join(folder, 'node_modules/.bin/tsc'), ['-p', '.'], { cwd: folder, timeoutMs: COMPILE_WITHIN_MS });
+  // Its types were checked in its time.
+  await runCommand(path.join(folder, 'node_modules/.bin/tsc'), ['-p', '.', '--noCheck'], { cwd: folder, timeoutMs: COMPILE_WITHIN_MS });
   const chart = path.join(folder, CHART);
   const version = versionIn(readFileSync(path.join(chart, 'Chart.yaml'), 'utf8'));
   if (!existsSync(path.join(folder, 'dist/cli/bpci.js')) || version === versionIn(present)) throw new Error(`commit ${commit} is not the version before chart ${version}`);

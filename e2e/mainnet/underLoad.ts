@@ -3,7 +3,7 @@ import { expect } from 'vitest';
 import { withStory } from '../story/context.js';
 import { agreementIsDeployed, clusterRegisters, policiesBecomeActive } from '../story/facts/foundations.js';
 import { restrictedWorkloadRunsInTheEu } from '../story/facts/placement.js';
-import { AdmissionLoad, type LoadResult } from './load.js';
+import { AdmissionLoad, type LoadResult, type Pace } from './load.js';
 import type { RunningMainnet } from './runningMainnet.js';
 
 /** The story's first facts, which put into force what the load is judged by. */
@@ -14,8 +14,8 @@ export async function expectFoundations(mainnet: RunningMainnet): Promise<void> 
 }
 
 /** What the load was answered while `work` ran. */
-export async function underLoad(mainnet: RunningMainnet, what: string, work: () => Promise<void>): Promise<LoadResult> {
-  const load = new AdmissionLoad(mainnet);
+export async function underLoad(mainnet: RunningMainnet, what: string, pace: Pace, work: () => Promise<void>): Promise<LoadResult> {
+  const load = new AdmissionLoad(mainnet, pace);
   load.start();
   let result: LoadResult;
   try {
