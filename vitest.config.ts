@@ -30,6 +30,7 @@ export default defineConfig({
       {
         test: {
           name: 'integration',
+          globalSetup: 'scripts/bundleForTests.ts',
           setupFiles,
           include: everywhere.map((folder) => `${folder}/**/*.integration.test.ts`),
           testTimeout: 120_000,

@@ -7,9 +7,10 @@ import { createChainClient } from '../../chain/client/chainClient.js';
 import { clusterPut, workloadPut } from '../../chain/ledger/testing/samplePayloads.js';
 import { freePorts } from '../../chain/node/testing/freePorts.js';
 import { SUPPORTED_PROTOCOL } from '../../chain/ledger/protocol/protocol.js';
-import { BPCI, ProcessSet, until } from '../../chain/node/testing/processSet.js';
+import { BPCI, DIST, ProcessSet, until } from '../../chain/node/testing/processSet.js';
 
-const program = (name: string) => path.join(path.dirname(BPCI), name);
+const PLUGIN = path.join(path.dirname(BPCI), 'kubectl-enc.js');
+const COURT = path.join(DIST, 'cli', 'agreement-court.js');
 let set: ProcessSet;
 let court: ChildProcess | undefined;
 let courtUrl: string;
@@ -19,7 +20,7 @@ const endpoints = () => set.all.map((i) => set.endpoint(i)).join(',');
 const key = (name: string) => path.join(set.dataDir, 'keys', `${name}.key`);
 const validatorKey = (i: number) => path.join(set.home(i), 'validator.key');
 function enc(...arguments_: string[]): { code: number | null; stdout: string; stderr: string } {
-  const { status, stdout, stderr } = spawnSync(process.execPath, [program('kubectl-enc.js'), ...arguments_, '--endpoints', endpoints(), '--genesis', genesis()], { encoding: 'utf8', timeout: 60_000 });
+  const { status, stdout, stderr } = spawnSync(process.execPath, [PLUGIN, ...arguments_, '--endpoints', endpoints(), '--genesis', genesis()], { encoding: 'utf8', timeout: 60_000 });
   return { code: status, stdout, stderr };
 }
 function file(name: string, content: unknown): string {
@@ -73,7 +74,7 @@ describe('the court', () => {
     const [port] = await freePorts(1);
     courtUrl = `http://127.0.0.1:${port}`;
     const flags = ['start', '--bpci-endpoint', endpoints(), '--genesis', genesis(), '--jurisdiction', 'delaware', '--arbitration-threshold', '200', '--legal-framework-version', 'v1.0', '--court-api-port', String(port)];
-    court = spawn(process.execPath, [program('agreement-court.js'), ...flags], { stdio: 'ignore' });
+    court = spawn(process.execPath, [COURT, ...flags], { stdio: 'ignore' });
     await until('the court', async () => (await fetch(`${courtUrl}/readyz`)).ok);
     expect(await (await fetch(`${courtUrl}/v1/status`)).json()).toMatchObject({ chainId: 'test-net', jurisdiction: 'US-DE', arbitrationThreshold: 200 });
 
@@ -93,7 +94,7 @@ describe('the court', () => {
   });
 
   it('does not start with a threshold that is not the ledger’s', () => {
-    const { status, stderr } = spawnSync(process.execPath, [program('agreement-court.js'), 'start', '--bpci-endpoint', endpoints(), '--genesis', genesis(), '--arbitration-threshold', '5'], { encoding: 'utf8', timeout: 60_000 });
+    const { status, stderr } = spawnSync(process.execPath, [COURT, 'start', '--bpci-endpoint', endpoints(), '--genesis', genesis(), '--arbitration-threshold', '5'], { encoding: 'utf8', timeout: 60_000 });
     expect([status, stderr]).toEqual([2, expect.stringContaining('the ledger has 200 BPI')]);
   });
 });

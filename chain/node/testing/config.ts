@@ -5,3 +5,9 @@ export const chartEnvironment = (): NodeJS.ProcessEnv => ({ MALLOC_MMAP_THRESHOL
 
 /** Of those of vitest's workers that run at the same time, from 1; 0 outside of vitest. */
 export const workerNumber = (): number => Number(process.env['VITEST_POOL_ID'] ?? 0);
+
+/** The folder with bundled programs for this run of tests, if it has one; set before vitest starts its workers. */
+export const bundles = {
+  get: (): string | undefined => process.env['ENC_TEST_BUNDLES'],
+  set: (folder: string): void => void (process.env['ENC_TEST_BUNDLES'] = folder),
+};

@@ -11,13 +11,15 @@ import type { Genesis } from '../../types.js';
 import type { NodeStatus } from '../api/context.js';
 import { homeFiles, type NodeFile } from '../config.js';
 import { PeerMesh, type MeshHandlers } from '../links/peerMesh.js';
-import { chartEnvironment } from './config.js';
+import { bundles, chartEnvironment } from './config.js';
 import { freePorts } from './freePorts.js';
 
 const here = path.dirname(fileURLToPath(import.meta.url));
 const root = here.slice(0, here.lastIndexOf(`${path.sep}chain${path.sep}`));
 /** Compiled: processes cannot be started from TypeScript. */
-export const BPCI = path.join(path.basename(root) === 'dist' ? root : path.join(root, 'dist'), 'cli', 'bpci.js');
+export const DIST = path.basename(root) === 'dist' ? root : path.join(root, 'dist');
+/** In integration tests bundled, as is kubectl-enc.js beside it (scripts/bundleForTests.ts). */
+export const BPCI = path.join(bundles.get() ?? DIST, 'cli', 'bpci.js');
 
 export interface ProcessEnd {
   code: number | null;
@@ -39,7 +41,7 @@ export function bpciBeside(...flags: string[]): Promise<ProcessEnd> {
 
 /** Flags for Node that give a class of chain/node/`file` another method, for a validator with a fault. */
 export function replacing(file: string, type: string, method: string, by: string): string[] {
-  const source = `import { ${type} } from '${pathToFileURL(path.join(BPCI, '../../chain/node', file)).href}'; ${type}.prototype.${method} = ${by};`;
+  const source = `import { ${type} } from '${pathToFileURL(path.join(DIST, 'chain/node', file)).href}'; ${type}.prototype.${method} = ${by};`;
   return ['--import', `data:text/javascript,${encodeURIComponent(source)}`];
 }
 
@@ -113,9 +115,9 @@ export class ProcessSet {
   start(...indices: number[]): void {
     this.#start([BPCI], indices);
   }
-  /** With flags for Node. */
+  /** With flags for Node; never bundled, so that these can reach its modules. */
   startWith(nodeFlags: readonly string[], ...indices: number[]): void {
-    this.#start([process.execPath, ...nodeFlags, BPCI], indices);
+    this.#start([process.execPath, ...nodeFlags, path.join(DIST, 'cli', 'bpci.js')], indices);
   }
   #start([program, ...flags]: readonly string[], indices: number[]): void {
     for (const index of indices) {

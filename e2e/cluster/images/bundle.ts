@@ -15,9 +15,9 @@ function withoutBuiltinImports(code: string): string {
 }
 
 /** Of what is compiled in `dist`; by their names there. The programs' own files are among them, and take the place of the compiled ones. Rejects on whatever the bundler warns of. */
-export async function bundlePrograms(dist: string): Promise<TarFile[]> {
+export async function bundlePrograms(dist: string, programs = PROGRAMS): Promise<TarFile[]> {
   const bundle = await rolldown({
-    input: Object.fromEntries(PROGRAMS.map((name) => [name, path.join(dist, `${name}.js`)])),
+    input: Object.fromEntries(programs.map((name) => [name, path.join(dist, `${name}.js`)])),
     platform: 'node',
     external: EXTERNAL,
     onLog: (level, log, handle) => handle(level === 'warn' ? 'error' : level, log),
@@ -40,6 +40,6 @@ export async function bundlePrograms(dist: string): Promise<TarFile[]> {
 }
 
 /** Writes them under those names. They find node_modules and package.json in a folder above `into`. */
-export async function writeBundledPrograms(dist: string, into: string): Promise<void> {
-  writeFiles(await bundlePrograms(dist), into);
+export async function writeBundledPrograms(dist: string, into: string, programs = PROGRAMS): Promise<void> {
+  writeFiles(await bundlePrograms(dist, programs), into);
 }
