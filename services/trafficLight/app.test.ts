@@ -23,24 +23,28 @@ const faults: unknown[] = [];
 let headAgeMs = 0;
 const NOON = Date.UTC(2026, 5, 1, 12);
 let aheadMs = 0;
+const untimely: string[] = [];
 const client = {
   head: () => ({ timestamp: NOON }),
   onBlock: () => undefined,
   policySet: () => policies,
   submit: (_type: string, payload: unknown): Promise<Submission> => {
-    const failure = (payload as Payloads['flow.decision']).request.time === NOON ? failures.shift() : new ChainError('Refused', 'no', { refusal: { code: 'StaleVerdict', message: 'no' } });
+    const { request } = payload as Payloads['flow.decision'];
+    if (request.time !== NOON) untimely.push(request.decisionId);
+    const failure = request.time === NOON ? failures.shift() : new ChainError('Refused', 'no', { refusal: { code: 'StaleVerdict', message: 'no' } });
     if (failure !== undefined) return Promise.reject(failure as Error);
     submitted.push(payload as Payloads['flow.decision']);
     return Promise.resolve({ receiptId: 'ab'.repeat(32), operationId: '', acknowledgements: [{}, {}] as never, finalised: () => Promise.reject(new Error('nobody waits')) });
   },
 };
 const took: number[] = [];
-const clock = new VerdictClock({ client: client as never, logger: { warn: () => undefined }, own: () => NOON + aheadMs, uptime: () => 0 });
+const now = () => NOON + aheadMs;
+const clock = new VerdictClock({ client: client as never, logger: { warn: () => undefined }, own: now, uptime: () => 0 });
 let server: Server;
 let url = '';
 beforeAll(async () => {
   const app = createApp({
-    now: clock.now,
+    now,
     records: true,
     decide: (request, record, waits) => decide(request, record, { waits, client: client as never, clock, took: (ms) => took.push(ms), isStale: () => isStaleAt(0, 2_000, headAgeMs) }),
     ready: () => true,
@@ -129,10 +133,13 @@ describe('POST /v1/decisions', () => {
 
   it("decides a whole batch again by the chain's time where validators refuse that of its clock, with what has not expired by that", async () => {
     aheadMs = 3_600_000;
-    policies = aPolicySet({ rules: [aTrafficRule('until', { ...yellow.spec, obligations: [{ type: 'expire', parameters: { at: new Date(NOON + 60_000).toISOString() } }] })] });
+    policies = aPolicySet({ protocol: 2, rules: [aTrafficRule('until', { ...yellow.spec, obligations: [{ type: 'expire', parameters: { at: new Date(NOON + 60_000).toISOString() } }] })] });
     const { body } = await post({ flows: [flow, flow, flow] }, '/v1/decisions/batch');
     expect(body.decisions.map(({ state, request }) => [state, request.time])).toEqual(Array.from({ length: 3 }, () => ['Yellow', NOON]));
     expect(submitted.map(({ request }) => request)).toEqual(body.decisions.map(({ request }) => request));
+    expect([untimely.length > 0, body.decisions.filter(({ decisionId }) => untimely.includes(decisionId))]).toEqual([true, []]);
+    // No validator checks this one.
+    expect((await post({ ...flow, record: false })).body).toMatchObject({ state: 'Red', request: { time: NOON + aheadMs } });
   });
 
   it('lets others be heard between the decisions of a batch that takes long', async () => {

@@ -1,4 +1,5 @@
 // Decides on a flow and, where it is asked for, has the decision taken by f+1 validators before it is answered.
+import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Waits } from '../../api/backlog.js';
 import { isPolicyRace } from '../../chain/client/refusals.js';
@@ -40,7 +41,7 @@ export class StalePolicies extends Error {
 
 export interface Deciding {
   client: Pick<ChainClient, 'policySet' | 'submit'>;
-  /** The one that gave the request its time. */
+  /** Gives the time of what is recorded, which validators check. */
   clock: Pick<VerdictClock, 'now' | 'refused'>;
   /** Tells how long the decision itself took, ms. */
   took: (milliseconds: number) => void;
@@ -69,7 +70,7 @@ function decisionOf(request: FlowRequest, verdict: Verdict, recorded: Decision['
 
 /** Throws ChainError when a decision that is to be recorded cannot be, and StalePolicies for one that no validator would check: then there is none. */
 export async function decide(asked: FlowRequest, record: boolean, { client, clock, took, isStale, waits }: Deciding): Promise<Decision> {
-  let request = asked;
+  let request = record ? { ...asked, time: clock.now() } : asked;
   for (let attempt = 1; ; attempt++) {
     const began = performance.now();
     const verdict = evaluateFlow(client.policySet(), request);
@@ -82,7 +83,8 @@ export async function decide(asked: FlowRequest, record: boolean, { client, cloc
       return decisionOf(request, verdict, { receiptId: submission.receiptId, acknowledgements: submission.acknowledgements.length });
     } catch (error) {
       if (attempt === ATTEMPTS) throw error;
-      if (clock.refused(error, request.time)) request = { ...request, time: clock.now() };
+      // Under another id: a faulty validator can keep the refused one until its time has come.
+      if (clock.refused(error, request.time)) request = { ...request, decisionId: randomUUID(), time: clock.now() };
       else if (isPolicyRace(error)) await sleep(RACE_PAUSE_MS);
       else throw error;
     }

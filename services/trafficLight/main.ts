@@ -48,14 +48,15 @@ async function run(config: TrafficLightConfig): Promise<void> {
   const isStale = () => isStaleAt(client.policyHead().timestamp, config.genesis.consensus.blockTimeMs, Date.now());
   let ready = false;
   // What has expired for the validators has for a clock that is behind.
-  const clock = new VerdictClock({ client, logger, own: () => Math.max(Date.now(), ready ? client.head().timestamp : 0) });
+  const now = () => Math.max(Date.now(), ready ? client.head().timestamp : 0);
+  const clock = new VerdictClock({ client, logger, own: now });
   const app = createApp({
-    now: clock.now,
+    now,
     records: config.pipelineMode === 'real-time',
     async decide(request, record, waits) {
       const decision = await decide(request, record, { client, clock, took, isStale, waits });
       metrics.decisions.inc({ light: decision.state, recorded: String(record) });
-      logger.debug('decided', { decisionId: request.decisionId, state: decision.state, receiptId: decision.recorded?.receiptId });
+      logger.debug('decided', { decisionId: decision.decisionId, state: decision.state, receiptId: decision.recorded?.receiptId });
       return decision;
     },
     // What is recorded is decided also while the chain is halted.
