@@ -128,8 +128,8 @@ export const clusterBinaries = [...controlPlaneBinaries, 'kube-controller-manage
 export const nodeBinaries = ['kubelet', 'kube-proxy', 'kube-router'];
 /** What gives a real node's pods names. */
 export const serviceBinaries = ['coredns'];
-/** What the cases on kind need beyond a local cluster. */
-const kindTestBinaries = ['kind', 'kubeadm', ...containerdCommands, ...serviceBinaries, 'helm4', 'cert-manager', 'metrics-server'];
+/** What the mainnet's cases on kind need beyond a local cluster. */
+const kindTestBinaries = ['kind', 'kubeadm', ...containerdCommands, ...serviceBinaries, 'helm4'];
 
 /** Where its go.mod and go.sum are. */
 export const moduleFolder = ({ pinnedIn = '' }: Tool): string => path.join(clusterSources, 'tools', pinnedIn);
