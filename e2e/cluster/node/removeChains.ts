@@ -1,5 +1,8 @@
 // Removes whole families of iptables chains, told by their names, with every rule elsewhere that enters them.
+import { setTimeout as sleep } from 'node:timers/promises';
 import { runCommand, tryCommand } from '../shell/runCommand.js';
+
+const AGAIN_AFTER_MS = 500;
 
 export interface Removal {
   /** Input for iptables-restore --noflush. */
@@ -29,12 +32,18 @@ export function removalOf(saved: string, isOurs: (chain: string) => boolean): Re
   return { restore: `${lines.join('\n')}\n`, chains: total };
 }
 
-/** For IPv4 and, where there is such a program, IPv6. */
+async function removeOnce(family: string, isOurs: (chain: string) => boolean): Promise<void> {
+  const saved = await tryCommand(`${family}-save`, []);
+  if (saved.code !== 0) return;
+  const { restore, chains } = removalOf(saved.stdout, isOurs);
+  if (chains > 0) await runCommand(`${family}-restore`, ['--noflush', '-w', '10'], { input: restore });
+}
+
+/** For IPv4 and, where there is such a program, IPv6. Where that fails, as it has while kube-proxy wrote its first rules, what is left is read anew. */
 export async function removeChains(isOurs: (chain: string) => boolean): Promise<void> {
   for (const family of ['iptables', 'ip6tables']) {
-    const saved = await tryCommand(`${family}-save`, []);
-    if (saved.code !== 0) continue;
-    const { restore, chains } = removalOf(saved.stdout, isOurs);
-    if (chains > 0) await runCommand(`${family}-restore`, ['--noflush', '-w', '10'], { input: restore });
+    const remove = () => removeOnce(family, isOurs);
+    const again = () => sleep(AGAIN_AFTER_MS).then(remove);
+    await remove().catch(again).catch(again);
   }
 }
