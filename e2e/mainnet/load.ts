@@ -23,7 +23,7 @@ const ANNOTATIONS = { 'enc.metanode.io/agreements': 'payments-agreement' };
 const PODS = '/api/v1/namespaces/payments/pods';
 const WORKERS = 3;
 /**
- * Of each between two creates. `dense` finds a short gap in the answers. With all that follows from its pods it takes most of two slow cores,
+ * Of each between two creates. `dense` finds a short gap in the answers. Under it, cluster and mainnet kept two slow cores busy,
  * so `light` is for what lasts minutes and needs these itself.
  */
 const PAUSE_MS = { dense: 400, light: 2_000 };
