@@ -84,10 +84,24 @@ describe('contradictingPolicies', () => {
     ['namespaceObject.labels["scope"] == "in"', 'namespaceObject.labels["scope"] == "out" || namespaceObject.name == "lab"'],
     ['node.operator in ["a", "b"]', 'node.operator == "c"', 'node.operator'],
     ['node.labels["disk"] == "ssd"', '!("disk" in node.labels)', 'node.labels.disk'],
+    ['pod.containers.exists(c, c.image.startsWith("docker.io/istio/"))', 'pod.images.all(i, i.startsWith("registry.bank.example/"))', 'pod.images[]'],
+    ['pod.images.exists(i, i.startsWith("models/"))', 'pod.containers.all(c, !c.image.startsWith("models/"))'],
+    ['pod.containers.exists(c, c.privileged)', '!pod.privileged', 'pod.privileged'],
+    ['pod.containers.exists(c, !c.privileged)', 'pod.privileged'],
+    ['pod.containers.all(c, !c.privileged)', 'pod.privileged', 'pod.privileged'],
+    ['pod.containers.exists(c, "NET_ADMIN" in c.capabilitiesAdded)', `pod.containers.all(c, c.capabilitiesAdded.all(a, a in ${JSON.stringify([...'ABCDEFGHIJKLM'])}))`, 'pod.containers[].capabilitiesAdded[]'],
+    ['pod.containers.all(c, c.capabilitiesAdded.all(a, a == "CHOWN"))', 'pod.containers.all(c, c.capabilitiesAdded.all(a, a == "KILL"))'],
+    ['"persistentVolumeClaim" in pod.volumeTypes', 'pod.volumeTypes.all(v, v in ["configMap", "secret"])', 'pod.volumeTypes[]'],
+    ['pod.containers.all(c, c.hostPorts.exists(p, p >= 8000))', 'pod.containers.all(c, size(c.hostPorts) == 0)', 'pod.containers[].hostPorts[]'],
     ['pod.serviceAccount == "default"', 'pod.serviceAccount != "" && pod.serviceAccount != "default"', 'pod.serviceAccount'],
   ])('compares %s with %s', (mine, theirs, whatever) => {
     for (const [a, b] of [[mine, theirs], [theirs, mine]] as const)
       expect(contradictingPolicies(aPolicySet({ policies: [asking('theirs', b)] }), asking('mine', a))).toEqual(whatever ? [expect.stringContaining(`whatever its ${whatever}: `)] : []);
+  });
+  it.each([['db', 1], ['web', 0]])('knows the labels by which a rule selects: %s', (tier, count) => {
+    const small = aPolicy('small', { rules: [aRule({ match: { podSelector: { matchLabels: { tier } } }, requirement: { expression: 'pod.cpuMillis <= 1000' } })] });
+    const large = asking('large', '!has(pod.labels.tier) || pod.labels.tier != "db" || pod.cpuMillis >= 4000');
+    expect(contradictingPolicies(aPolicySet({ policies: [large] }), small)).toEqual(Array(count).fill(expect.stringContaining('(of pods with tier=db) can run nowhere')));
   });
   const within = (name: string, regions: NonNullable<BisoRule['requirement']['regions']>, match = {}) => aPolicy(name, { rules: [aRule({ match, requirement: { regions } })] });
   it('names three rules that leave no region, though each two leave one', () => {

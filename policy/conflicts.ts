@@ -1,23 +1,20 @@
 // Which rules of BisoPolicies leave some data nothing together with one that is applied: no region, or no pod that meets them. Warned of, with an example.
 import type { BisoPolicySpec, BisoRule } from '../api/index.js';
-import { disjoint, disjointRegions, disjointSelectors, selectNothingTogether, selectsWithin } from './contradictions.js';
-import { covers } from './covers.js';
+import { PLACES } from '../api/labels.js';
+import { disjoint, disjointRegions, disjointSelectors, matchesWithin, selectNothingTogether, SELECTORS } from './contradictions.js';
 import { limited, policySpeaksOf, refusing, REQUESTS, shown, within, type Request } from './exampleRequests.js';
-import { askingRegion, excludingEachOther, ofFewValues, pathsOf, placesLeft, STEPS_A_TRY, wholeBudget, type Budget, type Data, type Triable } from './expressionTrials.js';
-import { anyRegion } from './regions.js';
+import { anyRegion, coversRegion } from './regions.js';
+import { ofFewValues, pathsOf, selections, type Triable, type Values } from './trials/demands.js';
+import { matterOf } from './trials/example.js';
+import { askingRegion, AT_PLACEMENT } from './trials/matched.js';
+import { exampleOf, excludeEachOther, onceForEach, STEPS_A_TRY, wholeBudget, type Budget } from './trials/trials.js';
 import type { Named, PolicySet } from './types.js';
-
-const SELECTORS = ['podSelector', 'namespaceSelector', 'nodeSelector'] as const;
 
 /** No pod matches both rules. */
 const apart = (a: RuleOf, b: RuleOf) => SELECTORS.some((kind) => disjointSelectors(a.rule.match?.[kind], b.rule.match?.[kind]));
 
-/** By selectors, regulations and agreements, the second rule matches all that the first does. */
-const matchesWithin = ({ match: narrow = {} }: BisoRule, { match: wide = {} }: BisoRule) =>
-  SELECTORS.every((kind) => selectsWithin(narrow[kind], wide[kind])) &&
-  (['regulations', 'agreements'] as const).every((kind) => !wide[kind]?.length || narrow[kind]?.every((one) => covers(wide[kind], one)));
-
-const dataOf = ({ classification, source, operation }: Request): Data => ({ classification, sourceRegion: source, operationType: operation });
+/** For each of REQUESTS, a new pod with such data. */
+const PODS: readonly Values[] = REQUESTS.map(({ classification, source, operation }) => ({ ...AT_PLACEMENT, 'data.classification': [classification], 'data.sourceRegion': [source], 'data.operationType': [operation] }));
 
 function runsNowhere({ operation, classification, source, destination }: Request, ...rules: RuleOf[]): string {
   const matches = rules.map(({ rule }) => rule.match);
@@ -38,12 +35,21 @@ interface Placing extends RuleOf {
   places(): (readonly string[] | undefined)[];
 }
 
+/** Tells where a rule lets such a pod run, by its regions and by an expression that is `askingRegion`. A place that the budget leaves untried counts as left. */
+function placesLeft(rule: BisoRule, budget: Budget): (pod: Values) => readonly string[] {
+  const [expression, listed] = [askingRegion(rule), PLACES.filter((place) => coversRegion(rule.requirement.regions, place))];
+  if (!expression) return () => listed;
+  const demands = [...selections([expression], rule.match), expression];
+  const left = onceForEach(demands, (pod) => listed.filter((place) => exampleOf(demands, { ...pod, 'node.region': [place] }, budget) !== null));
+  return (pod) => (budget.steps < 0 ? listed : left(pod));
+}
+
 /** Rules that say where pods may run, by regions or by an expression, and refuse what is elsewhere. */
 function placing(policy: Named<BisoPolicySpec>, budget: Budget): Placing[] {
   return refusing(policy).flatMap((rule) => {
     const asksRegion = askingRegion(rule) !== undefined;
     let places: ReturnType<Placing['places']> | undefined;
-    const find = (left = placesLeft(rule, budget)) => REQUESTS.map((request) => (policySpeaksOf(policy, rule, request) ? left(dataOf(request)) : undefined));
+    const find = (left = placesLeft(rule, budget)) => REQUESTS.map((request, at) => (policySpeaksOf(policy, rule, request) ? left(PODS[at]!) : undefined));
     return asksRegion || !anyRegion(rule.requirement.regions) ? [{ policy: policy.name, rule, asksRegion, places: () => (places ??= find()) }] : [];
   });
 }
@@ -95,7 +101,7 @@ interface Limiting extends RuleOf {
 function limiting(policy: Named<BisoPolicySpec>): Limiting[] {
   return refusing(policy).flatMap((rule) => {
     const expression = ofFewValues(rule.requirement.expression, 'requirement');
-    const paths = pathsOf(expression ? [expression] : []).filter((path) => !path.startsWith('data.') && path !== 'request.operation' && path !== 'node.region');
+    const paths = [...new Set(pathsOf(expression ? [expression] : []).map(matterOf))].filter((path) => !path.startsWith('data.') && path !== 'request.operation' && path !== 'node.region');
     if (!expression || paths.length === 0) return [];
     let spoken: boolean[] | undefined;
     return [{ policy: policy.name, rule, expression, paths, speaksOf: () => (spoken ??= REQUESTS.map((request) => policySpeaksOf(policy, rule, request))) }];
@@ -106,10 +112,11 @@ function noCommonPod(mine: Limiting, theirs: Limiting, budget: Budget): string[]
   const shared = budget.steps < 0 ? [] : mine.paths.filter((path) => theirs.paths.includes(path));
   if (shared.length === 0 || apart(mine, theirs)) return [];
   const [here, there] = [mine.speaksOf(), theirs.speaksOf()];
-  const common = REQUESTS.filter((_, index) => here[index] && there[index]);
-  if (common.length === 0) return [];
-  const excluding = excludingEachOther([mine.expression, theirs.expression], budget);
-  const request = common.find((one) => excluding(dataOf(one)));
+  if (!here.some((speaks, at) => speaks && there[at])) return [];
+  const both = [mine.expression, theirs.expression] as const;
+  const selected = selections(both, mine.rule.match, theirs.rule.match);
+  const excluding = onceForEach(both, (pod) => excludeEachOther(both, pod, budget, selected));
+  const request = REQUESTS.find((_, at) => here[at] && there[at] && budget.steps >= 0 && excluding(PODS[at]!));
   if (!request) return [];
   return [`no pod meets both rule ${mine.rule.name} and ${nameOf(theirs)}, whatever its ${shared.join(' and ')}: e.g. ${runsNowhere(request, mine, theirs)}`];
 }

@@ -1,18 +1,14 @@
 // Finds what can never be: selectors that select nothing, and rules of one policy that leave no region to what both match.
 import type { FieldError } from '../api/fieldError.js';
-import type { BisoPolicySpec, BisoRule, LabelSelector } from '../api/index.js';
+import type { BisoPolicySpec, BisoRule, LabelSelector, LabelSelectorRequirement } from '../api/index.js';
 import { REGION_LABELS, REGIONS } from '../api/labels.js';
+import { covers } from './covers.js';
+import { requirementsOf } from './labelSelector.js';
 import { anyRegion } from './regions.js';
 
 /** Both given, and nothing in common. */
 export const disjoint = (a: readonly string[] | undefined, b: readonly string[] | undefined): boolean => !!a?.length && !!b?.length && !a.some((one) => b.includes(one));
 export const disjointRegions = (a: readonly string[] | undefined, b: readonly string[] | undefined): boolean => !anyRegion(a) && !anyRegion(b) && disjoint(a, b);
-
-type Requirement = { key: string; operator: string; values?: string[] };
-const requirementsOf = ({ matchLabels = {}, matchExpressions = [] }: LabelSelector): Requirement[] => [
-  ...Object.entries(matchLabels).map(([key, value]) => ({ key, operator: 'In', values: [value] })),
-  ...matchExpressions,
-];
 
 /** What requirements leave of one label. */
 interface Left {
@@ -22,7 +18,7 @@ interface Left {
   not: ReadonlySet<string>;
 }
 
-function leftBy({ operator, values = [] }: Requirement): Left {
+function leftBy({ operator, values = [] }: LabelSelectorRequirement): Left {
   if (operator === 'In') return { mayBeAbsent: false, values: new Set(values), not: new Set() };
   if (operator === 'DoesNotExist') return { mayBeAbsent: true, values: new Set(), not: new Set() };
   return { mayBeAbsent: operator !== 'Exists', not: new Set(operator === 'NotIn' ? values : []) };
@@ -93,6 +89,13 @@ const NEGATED: Readonly<Record<string, string>> = { In: 'NotIn', NotIn: 'In', Ex
 /** All labels that satisfy the first satisfy the second. */
 export const selectsWithin = (narrow: LabelSelector | undefined, wide: LabelSelector = {}): boolean =>
   requirementsOf(wide).every((one) => disjointSelectors(narrow, { matchExpressions: [{ ...one, operator: NEGATED[one.operator] }] } as LabelSelector));
+
+export const SELECTORS = ['podSelector', 'namespaceSelector', 'nodeSelector'] as const;
+
+/** By selectors, regulations and agreements, the second rule matches all that the first does. */
+export const matchesWithin = ({ match: narrow = {} }: BisoRule, { match: wide = {} }: BisoRule): boolean =>
+  SELECTORS.every((kind) => selectsWithin(narrow[kind], wide[kind])) &&
+  (['regulations', 'agreements'] as const).every((kind) => !wide[kind]?.length || (!!narrow[kind]?.length && narrow[kind].every((one) => covers(wide[kind], one))));
 
 /** It matches by class, source region and operation type alone, so that what two such rules have in common can be told. */
 const isBroad = ({ match: { podSelector, namespaceSelector, nodeSelector, destinationRegions, regulations, agreements } }: BisoRule) =>

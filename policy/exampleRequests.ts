@@ -29,6 +29,7 @@ export const shown = ({ classification, clearance, source, destination, operatio
 
 type Scope = Pick<NonNullable<BisoRule['match']>, 'podSelector' | 'namespaceSelector' | 'nodeSelector' | 'regulations' | 'agreements'>;
 const MAX_SCOPE = 120;
+export const shortened = (text: string): string => (text.length > MAX_SCOPE ? `${text.slice(0, MAX_SCOPE)}…` : text);
 
 /** What an example must be besides, for all of these to match it. */
 export function within(...scopes: (Scope | undefined)[]): string {
@@ -36,7 +37,7 @@ export function within(...scopes: (Scope | undefined)[]): string {
   const named = (kind: 'regulations' | 'agreements') => scopes.map((scope) => scope?.[kind]?.[0] ?? '');
   const parts = { 'of pods with': selected('podSelector'), 'in namespaces with': selected('namespaceSelector'), 'on nodes with': selected('nodeSelector'), under: named('regulations'), 'under agreement': named('agreements') };
   const text = Object.entries(parts).flatMap(([words, texts]) => (texts.some(Boolean) ? `${words} ${[...new Set(texts.filter(Boolean))].join()}` : [])).join(' ');
-  return text === '' ? '' : ` (${text.length > MAX_SCOPE ? `${text.slice(0, MAX_SCOPE)}…` : text})`;
+  return text === '' ? '' : ` (${shortened(text)})`;
 }
 
 export const limited = (warnings: string[]) =>

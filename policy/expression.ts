@@ -7,7 +7,7 @@ import { nestingFault } from './expressionNesting.js';
 import { expressionFault, membersOf, readsAnyLabel, variablesOf, type ExpressionFault } from './expressionRules.js';
 import { firstLine, frugalRun } from './expressionRun.js';
 import { typeFault } from './expressionTypes.js';
-import { usesOf, type Use } from './expressionUses.js';
+import { usesOf, type Uses } from './expressionUses.js';
 import { BOUNDS, contextOf, environments, formerEnvironments, MEMBERS, type Bounds, type ExpressionInput, type ExpressionUse } from './expressionVariables.js';
 
 export interface CompiledExpression {
@@ -23,8 +23,8 @@ export interface CompiledExpression {
   readsAnyLabel(keys: readonly string[]): boolean;
   /** All that it reads of the request, as `data.classification`. */
   members(): string[];
-  /** What it does with these; undefined where it asks more of images or containers than that each of them meet something. */
-  uses(): Use[] | undefined;
+  /** What it does with these; undefined where it asks more of images or containers than `all` and `exists`. */
+  uses(): Uses | undefined;
   /** Those in force, which change without the request. */
   readsAgreements: boolean;
   /** Where it does not say what it seems to; said where a policy is taken in, as the cost is. */

@@ -1,14 +1,20 @@
-// What an expression does with each value that it reads. Where it only holds one against constants, a few stand for all (expressionTrials.ts).
+// What an expression does with each value that it reads. Where it only holds one against constants, a few stand for all (trials/).
 import type { ASTNode } from '@marcbachmann/cel-js';
 import { childrenOf, lookupOf, LOOPS, nodesOf } from './expressionRules.js';
+import { typeAt } from './expressionVariables.js';
 
 export type Constant = string | bigint;
 export interface Use {
-  /** As `pod.cpuMillis`, `pod.labels.team`, `pod.images[]` or `pod.containers[].runAsUser`. */
+  /** As `pod.cpuMillis`, `pod.labels.team`, `pod.images[]`, `pod.containers[].runAsUser` or `pod.volumeTypes[]`. */
   path: string;
-  /** `equals` is also `!=`, `in` and, without constants, the question whether a label is there. */
-  test: 'equals' | 'order' | 'startsWith' | 'endsWith' | 'contains' | 'other';
+  /** `equals` is also `!=` and, without constants, the question whether a label or any item is there. `among` is an `in` that cannot tell its constants apart. */
+  test: 'equals' | 'among' | 'order' | 'startsWith' | 'endsWith' | 'contains' | 'other';
   constants: readonly Constant[];
+}
+export interface Uses {
+  uses: readonly Use[];
+  /** How many images or containers it can take to show that a pod meets the expression, and that it does not. */
+  witnesses: { ofMeeting: number; ofMissing: number };
 }
 interface Scope {
   /** What the variable of a loop stands for: the items of a path, constants, or null for what is made of other values. */
@@ -19,6 +25,7 @@ interface Scope {
 
 /** No pod is without one. */
 const LISTS: readonly (string | undefined)[] = ['pod.images', 'pod.containers'];
+const QUANTIFIERS: readonly string[] = ['all', 'exists'];
 const TESTS: Readonly<Record<string, Use['test']>> = { '==': 'equals', '!=': 'equals', '<': 'order', '<=': 'order', '>': 'order', '>=': 'order' };
 const SEARCHES = ['startsWith', 'endsWith', 'contains'] as const;
 /** Through loops in loops, constants could grow to gigabytes, in number or in length, also where they are never evaluated. What is beyond counts as no constant. */
@@ -32,8 +39,22 @@ function pathOf(node: ASTNode, scope: Pick<Scope, 'variables'>): string | undefi
   }
   const lookup = node.op === 'in' ? undefined : lookupOf(node);
   const of = lookup && pathOf(lookup.map, scope);
-  // Every container's image is among the pod's.
-  return of === 'pod.containers[]' && lookup!.key === 'image' ? 'pod.images[]' : of && `${of}.${lookup!.key}`;
+  return of && `${of}.${lookup!.key}`;
+}
+
+/** The path of its items, if it is a list of texts or numbers that can be empty, as `pod.volumeTypes`. */
+function itemPathOf(node: ASTNode | undefined, scope: Scope): string | undefined {
+  const path = node && pathOf(node, scope);
+  return path !== undefined && typeAt(`${path}[]`)?.endsWith('[]') ? `${path}[]` : undefined;
+}
+
+const isThere = (path: string): Use => ({ path, test: 'equals', constants: [] });
+
+/** Of `size(list)` that is compared with 0: all that it asks is whether the list has items. */
+function emptinessIn(size: ASTNode, zero: ASTNode, scope: Scope): Use[] | undefined {
+  const list = size.op === 'call' && size.args[0] === 'size' ? size.args[1][0] : size.op === 'rcall' && size.args[0] === 'size' ? size.args[1] : undefined;
+  const path = zero.op === 'value' && zero.args === 0n ? itemPathOf(list, scope) : undefined;
+  return path === undefined ? undefined : [isThere(path)];
 }
 
 /** All that it can be, if that is written down: also as `8 * 1024`, or as `registry + "/"` in a loop over a list of them. */
@@ -60,53 +81,62 @@ function itemsOf(node: ASTNode, scope: Scope): Constant[] | undefined {
   return items.every((item) => item !== undefined) ? items.flat() : undefined;
 }
 
+const useOf = (path: string | undefined, test: Use['test'], constants: readonly Constant[] | undefined): Use[] | undefined =>
+  path !== undefined && constants ? [{ path, test, constants }] : undefined;
+
+/** Of a value in a list of constants, or a constant in a list or among the keys of a map. */
+function membershipIn([item, whole]: readonly [ASTNode, ASTNode], scope: Scope): Use[] | undefined {
+  const items = itemsOf(whole, scope);
+  if (items) return useOf(pathOf(item, scope), items.length === childrenOf(whole).length ? 'among' : 'equals', items);
+  const [map, constants] = [pathOf(whole, scope), constantsOf(item, scope)];
+  return useOf(itemPathOf(whole, scope), 'equals', constants) ?? (map === undefined ? undefined : constants?.map((key) => isThere(`${map}.${key}`)));
+}
+
 /** Of a node that holds one value against constants. */
 function testsIn(node: ASTNode, scope: Scope): Use[] | undefined {
-  const held = (subject: ASTNode, test: Use['test'], constants: readonly Constant[] | undefined): Use[] | undefined => {
-    const path = pathOf(subject, scope);
-    return path !== undefined && constants ? [{ path, test, constants }] : undefined;
-  };
+  const held = (subject: ASTNode, test: Use['test'], constants: readonly Constant[] | undefined) => useOf(pathOf(subject, scope), test, constants);
   if (node.op === 'call') return node.args[0] === 'has' ? held(node.args[1][0]!, 'equals', []) : undefined;
   if (node.op === 'rcall') {
     const search = SEARCHES.find((name) => name === node.args[0]);
     return search && held(node.args[1], search, constantsOf(node.args[2][0]!, scope));
   }
-  if (node.op === 'in') return held(node.args[0], 'equals', itemsOf(node.args[1], scope)) ?? keysIn(pathOf(node.args[1], scope), constantsOf(node.args[0], scope));
+  if (node.op === 'in') return membershipIn(node.args, scope);
   const [test, [a, b]] = [TESTS[node.op], childrenOf(node)];
-  return test && (held(a!, test, constantsOf(b!, scope)) ?? held(b!, test, constantsOf(a!, scope)));
+  const compared = (one: ASTNode, other: ASTNode) => emptinessIn(one, other, scope) ?? held(one, test!, constantsOf(other, scope));
+  return test && (compared(a!, b!) ?? compared(b!, a!));
 }
-
-const keysIn = (map: string | undefined, keys: readonly Constant[] | undefined): Use[] | undefined =>
-  map === undefined ? undefined : keys?.map((key) => ({ path: `${map}.${key}`, test: 'equals', constants: [] }));
 
 function usesIn(node: ASTNode, scope: Scope): Use[] {
   const path = pathOf(node, scope);
   if (path !== undefined) return [{ path, test: 'other', constants: [] }];
   if (node.op !== 'rcall' || !LOOPS.includes(node.args[0])) return testsIn(node, scope) ?? childrenOf(node).flatMap((one) => usesIn(one, scope));
-  const [, range, [variable, ...body]] = node.args;
-  const list = pathOf(range, scope);
-  const variables = new Map(scope.variables).set(variable!.args as string, LISTS.includes(list) ? `${list}[]` : (itemsOf(range, scope) ?? null));
-  return [...(LISTS.includes(list) ? [] : usesIn(range, scope)), ...body.flatMap((one) => usesIn(one, { ...scope, variables }))];
+  const [loop, range, [variable, ...body]] = node.args;
+  const [list, items] = [pathOf(range, scope), QUANTIFIERS.includes(loop) ? itemPathOf(range, scope) : undefined];
+  const variables = new Map(scope.variables).set(variable!.args as string, LISTS.includes(list) ? `${list}[]` : (items ?? itemsOf(range, scope) ?? null));
+  const ofRange = LISTS.includes(list) ? [] : items ? [isThere(items)] : usesIn(range, scope);
+  return [...ofRange, ...body.flatMap((one) => usesIn(one, { ...scope, variables }))];
 }
 
 const isList = (node: ASTNode) => LISTS.includes(pathOf(node, { variables: new Map() }));
 
 /**
- * How many images or containers it can take for the node not to give `wanted`; Infinity unless it only asks something of each, as by `all` or `!exists`.
- * What a pod meets in that way, a pod with any one of its containers meets too.
+ * So many of a pod's images or containers are enough to keep the node's answer `wanted`, whatever is left out of the others: one for an `exists` that holds, none for an `all`.
+ * Infinity where it does more with them than to ask these two.
  */
-function itemsToFail(node: ASTNode, wanted: boolean): number {
-  if (node.op === '!_') return itemsToFail(node.args, !wanted);
+function witnessesOf(node: ASTNode, wanted: boolean): number {
+  if (node.op === '!_') return witnessesOf(node.args, !wanted);
   if (node.op === '&&' || node.op === '||') {
-    const [a, b] = [itemsToFail(node.args[0], wanted), itemsToFail(node.args[1], wanted)];
-    return (node.op === '&&') === wanted ? Math.max(a, b) : a + b;
+    const [a, b] = [witnessesOf(node.args[0], wanted), witnessesOf(node.args[1], wanted)];
+    return (node.op === '&&') === wanted ? a + b : Math.max(a, b);
   }
   const lists = nodesOf(node).filter(isList);
   if (lists.length === 0) return 0;
-  return lists.length === 1 && node.op === 'rcall' && node.args[0] === (wanted ? 'all' : 'exists') && node.args[1] === lists[0] ? 1 : Infinity;
+  if (lists.length > 1 || node.op !== 'rcall' || !QUANTIFIERS.includes(node.args[0]) || node.args[1] !== lists[0]) return Infinity;
+  return (node.args[0] === 'exists') === wanted ? 1 : 0;
 }
 
-/** Of a tree whose types fit. Undefined where pods with one container do not show all that it can answer. */
-export function usesOf(tree: ASTNode): Use[] | undefined {
-  return itemsToFail(tree, true) <= 1 ? usesIn(tree, { variables: new Map(), room: { left: MOST.constants } }) : undefined;
+/** Of a tree whose types fit. Undefined where it does more with images or containers than to ask `all` or `exists` of them. */
+export function usesOf(tree: ASTNode): Uses | undefined {
+  const witnesses = { ofMeeting: witnessesOf(tree, true), ofMissing: witnessesOf(tree, false) };
+  return witnesses.ofMeeting === Infinity ? undefined : { uses: usesIn(tree, { variables: new Map(), room: { left: MOST.constants } }), witnesses };
 }

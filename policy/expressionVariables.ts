@@ -87,15 +87,18 @@ const AGREEMENT: Schema = {
 
 const CONTAINER_NOW: Schema = { ...CONTAINER, writableCgroups: 'bool' };
 
-/** Of a path as expressionUses.ts writes it; `label` for a value of a map, which can be absent. */
+/** Of a path as expressionUses.ts writes it; `label` for a value of a map, which can be absent; `string[]` and `int[]` for the items of any list but images and containers. */
 export function typeAt(path: string): string | undefined {
   const [variable = '', member = '', ...key] = path.split('.');
   if (member === 'images[]') return 'string';
-  if (member === 'containers[]') return CONTAINER_NOW[key.join('.')];
-  const type = (SHARED[variable] ?? OWN[variable as keyof typeof OWN])?.[member];
+  if (member === 'containers[]') return typeIn(CONTAINER_NOW, key.join('.'));
+  const type = typeIn(SHARED[variable] ?? OWN[variable as keyof typeof OWN] ?? {}, member);
   if (key.length === 0) return type;
   return type === STRINGS ? 'label' : undefined;
 }
+
+const ITEMS: Schema = { 'list<string>': 'string[]', 'list<int>': 'int[]' };
+const typeIn = (schema: Schema, member: string): string | undefined => (member.endsWith('[]') ? ITEMS[schema[member.slice(0, -2)] ?? ''] : schema[member]);
 
 function environmentsWith(container: Schema): Readonly<Record<ExpressionUse, Environment>> {
   const basis = registerOwnFunctions(new Environment({ unlistedVariablesAreDyn: false, limits: LIMITS }))

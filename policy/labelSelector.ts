@@ -33,6 +33,12 @@ export function selectorText({ matchLabels = {}, matchExpressions = [] }: LabelS
   return [...Object.entries(matchLabels).map((label) => label.join('=')), ...required].join();
 }
 
+/** Those of `matchLabels` too. */
+export const requirementsOf = ({ matchLabels = {}, matchExpressions = [] }: LabelSelector): LabelSelectorRequirement[] => [
+  ...Object.entries(matchLabels).map(([key, value]): LabelSelectorRequirement => ({ key, operator: 'In', values: [value] })),
+  ...matchExpressions,
+];
+
 /** The labels that it looks at. */
 export const keysOf = ({ matchLabels = {}, matchExpressions = [] }: LabelSelector): string[] => [
   ...Object.keys(matchLabels),

@@ -27,9 +27,20 @@ describe('overlappingRules', () => {
     ['about pods that must not have what the others have', { source: { podSelector: { matchExpressions: [{ key: 'app', operator: 'DoesNotExist' }] } } }, { source: { podSelector: { matchLabels: { app: 'b' } } } }],
     ['about another time of day', { conditions: { timeWindow: { from: '22:00', to: '06:00' } } }, { conditions: { timeWindow: { from: '06:00', to: '22:00' } } }],
     ['about what is not encrypted', { conditions: { encrypted: true } }, { conditions: { encrypted: false } }],
+    ['for other rates', { conditions: { expression: 'flow.requestsPerSecond <= 100' } }, { conditions: { expression: 'flow.requestsPerSecond > 100' } }],
+    ['whose expression is for what is not encrypted', { conditions: { encrypted: true } }, { conditions: { expression: '!flow.encrypted' } }],
+    ['whose expression is about other pods', { source: { podSelector: { matchLabels: { app: 'a' } } } }, { conditions: { expression: '!has(pod.labels.app)' } }],
     ['about operations of other types', { operationTypes: ['Store'] }, { operationTypes: ['Transfer'] }],
   ])('says nothing of a rule %s', (_name, applied, other) => {
     expect(overlappingRules(with_(red('other', other)), aTrafficRule('applied', applied))).toEqual([]);
+  });
+  it.each([
+    ['flow.destinationRegion == "APAC" && data.classification != "Public"', 'Process of Internal data US → APAC'],
+    ['flow.requestsPerSecond >= 100', 'Process of Public data US → US'],
+    ['flow.requestsPerSecond / 2 > 100', 'Process of Public data US → US'],
+  ])('gives an example that %s does not rule out', (expression, example) => {
+    const applied = aTrafficRule('slow', { conditions: { expression: 'flow.requestsPerSecond <= 100' } });
+    expect(overlappingRules(with_(red('other', { conditions: { expression } })), applied)).toEqual([expect.stringContaining(`e.g. ${example}: `)]);
   });
   it('says nothing of a rule for what others leave, but of one to which they leave nothing', () => {
     const rest = red('rest', { priority: 0 });

@@ -8,6 +8,9 @@ import { limited, policySpeaksOf, refusing, REQUESTS, shown, within, type Reques
 import { compileExpression } from './expression.js';
 import { anyRegion, coversRegion } from './regions.js';
 import { MINUTES_PER_DAY, minutesOf } from './trafficLight/flowConditions.js';
+import { ALL, ofFewValues, selections, type Triable, type Values } from './trials/demands.js';
+import { matchedByTrafficRule } from './trials/matched.js';
+import { exampleOf, onceForEach, wholeBudget, type Budget } from './trials/trials.js';
 import { protocolOf, type Named, type PolicySet } from './types.js';
 
 /** Whether the rule could speak of the request, as far as class, regions and operation tell. */
@@ -48,6 +51,23 @@ function keptApart(a: TrafficRuleSpec, b: TrafficRuleSpec): boolean {
   );
 }
 
+const valuesOf = ({ classification, clearance, source, destination, operation }: Request): Values => ({
+  'data.classification': [classification], 'data.sourceRegion': [source], 'data.operationType': [operation],
+  'flow.sourceRegion': [source], 'flow.destinationRegion': [destination], 'flow.destinationClassification': [clearance],
+});
+
+/** A flow that both may match: their expressions rule one out only where `ofFewValues` and the budget let that be known. */
+function commonFlow(both: readonly [TrafficRuleSpec, TrafficRuleSpec], conditionOf: (spec: TrafficRuleSpec) => Triable | undefined, budget: Budget): Request | undefined {
+  const spoken = FLOWS.values().filter((request) => both.every((spec) => ruleSpeaksOf(spec, request)));
+  const expressions = budget.steps < 0 ? [] : both.flatMap((spec) => conditionOf(spec) ?? []);
+  if (expressions.length === 0) return spoken.next().value;
+  const [here, there] = both.map(matchedByTrafficRule) as [Values, Values];
+  const live = Object.fromEntries(['flow.encrypted', 'flow.healthy'].map((member) => [member, here[member]!.filter((value) => there[member]!.includes(value))]));
+  const demands = [...selections(expressions, ...both.map(({ source }) => source)), ...expressions];
+  const mayMatch = onceForEach(demands, (values) => exampleOf(demands, values, budget) !== null);
+  return spoken.find((request) => mayMatch({ ...ALL, ...live, ...valuesOf(request) }));
+}
+
 export const selectsAll = (selector: LabelSelector | undefined) => Object.keys(selector?.matchLabels ?? {}).length + (selector?.matchExpressions ?? []).length === 0;
 /** It matches whatever it speaks of. */
 const isUnconditional = ({ source, destination, conditions }: TrafficRuleSpec) =>
@@ -75,12 +95,14 @@ const isFallback = (first: TrafficRuleSpec, second: TrafficRuleSpec) =>
 
 /** Rules of another light for a common request, or of other obligations and the same priority: which of the two decides is said. */
 export function overlappingRules({ rules }: PolicySet, applied: Named<TrafficRuleSpec>): string[] {
+  const [budget, own] = [wholeBudget(), ofFewValues(applied.spec.conditions?.expression, 'condition')];
+  const conditionOf = (spec: TrafficRuleSpec) => (spec === applied.spec ? own : ofFewValues(spec.conditions?.expression, 'condition'));
   return limited(
     rules
       .filter(({ name, spec }) => name !== applied.name && (spec.light !== applied.spec.light || spec.priority === applied.spec.priority))
       .flatMap((other) => {
         const [first, second] = comparePrecedence(applied, other) < 0 ? [applied, other] : [other, applied];
-        const common = overrules(first.spec, second.spec) && !keptApart(applied.spec, other.spec) && FLOWS.find((request) => ruleSpeaksOf(applied.spec, request) && ruleSpeaksOf(other.spec, request));
+        const common = overrules(first.spec, second.spec) && !keptApart(applied.spec, other.spec) && commonFlow([applied.spec, other.spec], conditionOf, budget);
         if (!common || isFallback(first.spec, second.spec)) return [];
         const lost = dropped(first.spec, second.spec);
         const without = lost.length > 0 ? ` by its name, without ${lost.join(', ')} of ${second.name}; give one of them a higher priority, and all obligations that are to hold` : '';

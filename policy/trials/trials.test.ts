@@ -1,11 +1,13 @@
 // What the few values that are tried show, held against all values of a small world.
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { compileExpression } from './expression.js';
-import { ALL, excludingEachOther, ofFewValues, onlyAnswer, wholeBudget, type Triable } from './expressionTrials.js';
-import { NO_POD, type ExpressionInput } from './expressionVariables.js';
-import type { PodFacts } from './types.js';
-import { NO_REQUEST } from './validatePolicy.js';
+import { compileExpression } from '../expression.js';
+import { NO_POD, type ExpressionInput } from '../expressionVariables.js';
+import { selects } from '../labelSelector.js';
+import type { ContainerFacts, PodFacts } from '../types.js';
+import { NO_REQUEST } from '../validatePolicy.js';
+import { ALL, ofFewValues, selections, type Triable } from './demands.js';
+import { exampleOf, onlyAnswer, wholeBudget } from './trials.js';
 
 const joined = (part: fc.Arbitrary<string>) => fc.oneof(part, fc.tuple(part, fc.constantFrom('&&', '||', '&& !'), part).map(([a, operator, b]) => `(${a}) ${operator} (${b})`));
 const inputOf = (pod: Partial<PodFacts>): ExpressionInput => ({ ...NO_REQUEST, facts: { ...NO_REQUEST.facts, pod: { ...NO_POD, ...pod } } });
@@ -29,7 +31,6 @@ const search = (of: string) =>
 /** Each beginning, middle and end that the words can tell apart. */
 const ENDS = ['', 'a', 'b', 'ab'];
 const TEXTS = [...ENDS, ...ENDS.flatMap((first) => ['', 'a', 'b', 'ab', 'ba'].flatMap((middle) => ENDS.map((last) => `${first}-${middle}-${last}`)))];
-const ofEachImage = joined(search('i')).chain((body) => fc.constantFrom(`pod.images.all(i, ${body})`, `!pod.images.exists(i, ${body})`, `pod.images.exists(i, ${body})`));
 
 /** What cannot be evaluated is refused. */
 function meets({ holds }: Triable, input: ExpressionInput): boolean {
@@ -40,35 +41,64 @@ function meets({ holds }: Triable, input: ExpressionInput): boolean {
   }
 }
 
+const quantified = (list: string, variable: string, body: fc.Arbitrary<string>) =>
+  fc.tuple(fc.constantFrom('', '!'), fc.constantFrom('all', 'exists'), body).map(([sign, loop, text]) => `${sign}${list}.${loop}(${variable}, ${text})`);
+const exactly = (of: string) => fc.constantFrom(`${of} == "a"`, `${of} != "b"`, `${of} in ["a", "b"]`, `${of} in ["b", "c", "d"]`, `["a", "c"].exists(w, ${of} in [w])`);
+const subsets = <T>(all: readonly T[]): T[][] => all.reduce<T[][]>((some, one) => [...some, ...some.map((others) => [...others, one])], [[]]);
+const ofVolumes = fc.oneof(
+  quantified('pod.volumeTypes', 'v', joined(exactly('v'))),
+  fc.constantFrom('"a" in pod.volumeTypes', '["b", "c"].all(w, w in pod.volumeTypes)', 'size(pod.volumeTypes) == 0', '0 < pod.volumeTypes.size()', 'pod.volumeTypes.exists(v, true)'),
+);
+const ofContainers = fc.oneof(
+  quantified('pod.containers', 'c', joined(fc.constantFrom('c.privileged', '!c.privileged', 'c.image == "a"', 'c.image != "a"', '80 in c.hostPorts', 'size(c.hostPorts) == 0'))),
+  quantified('pod.images', 'i', fc.constantFrom('i == "a"', 'i != "a"')),
+  fc.constantFrom('pod.privileged', '!pod.privileged'),
+);
+const CONTAINERS = [true, false].flatMap((privileged) => ['a', 'b'].flatMap((image) => [[], [80], [81]].map((hostPorts) => ({ name: '', image, privileged, hostPorts }) as ContainerFacts)));
+const WITH_CONTAINERS = CONTAINERS.flatMap((first, at) => CONTAINERS.slice(at).map((second) => [first, second])).flatMap((containers) =>
+  [[], ['a'], ['b']].map((mounted) => ({ containers, images: [...containers.map(({ image }) => image), ...mounted], privileged: containers.some(({ privileged }) => privileged) })),
+);
+
 describe.each([
   ['numbers', joined(joined(comparison)), RANGE.flatMap((cpuMillis) => RANGE.map((priority) => ({ cpuMillis, priority })))],
   ['a label', joined(joined(fc.oneof(search('pod.labels["k"]'), fc.constant('"k" in pod.labels')))), [{}, ...TEXTS.map((k) => ({ labels: { k } }))]],
-  ['images', joined(ofEachImage), TEXTS.flatMap((first) => [first, ...ENDS, '-'].map((second) => ({ images: [first, second] })))],
+  ['images', joined(quantified('pod.images', 'i', joined(search('i')))), TEXTS.flatMap((first) => [first, ...ENDS, '-'].map((second) => ({ images: [first, second] })))],
+  ['volumes', joined(joined(ofVolumes)), subsets(['a', 'b', 'c', 'd', 'e', 'f']).map((volumeTypes) => ({ volumeTypes }))],
+  ['containers', joined(ofContainers), WITH_CONTAINERS],
 ])('about %s', (_name, text, pods: Partial<PodFacts>[]) => {
-  const expression = text.map((one) => ofFewValues(one, 'requirement')).filter((one) => one !== undefined);
+  const expression = text.map((one) => ofFewValues(one, 'requirement')!);
   const inputs = pods.map(inputOf);
-  const meeting = (one: Triable) => new Set(inputs.filter((input) => meets(one, input)));
 
-  it('an expression has one answer in its tries exactly if it has one for all pods', async () => {
-    await fc.assert(fc.property(expression, (one) => {
-      const { size } = meeting(one);
-      expect(onlyAnswer(one, ALL, plenty()), one.text).toBe(size === 0 || size === inputs.length ? size > 0 : undefined);
-    }));
+  it('demands have an example exactly if some pod meets them, unless that can take several containers', async () => {
+    await fc.assert(fc.property(fc.array(fc.tuple(expression, fc.boolean()), { minLength: 1, maxLength: 2 }), (some) => {
+      const demands = some.map(([one, wanted]) => ({ ...one, wanted }));
+      const said = demands.map(({ text: one, wanted }) => `${one} is ${wanted}`).join('; ');
+      const canBeMet = inputs.some((input) => demands.every((one) => meets(one, input) === one.wanted));
+      const example = exampleOf(demands, ALL, plenty());
+      const containers = demands.reduce((sum, { wanted, witnesses }) => sum + (wanted ? witnesses.ofMeeting : witnesses.ofMissing), 0);
+      const mayTakeSeveral = containers > 1 || (containers > 0 && said.includes('pod.privileged'));
+      expect(mayTakeSeveral ? [canBeMet || null, undefined] : [canBeMet || null], said).toContain(example && true);
+    }), { numRuns: 300 });
   });
+});
 
-  it('two exclude each other exactly if each has its pods and they share none', async () => {
-    await fc.assert(fc.property(expression, expression, (a, b) => {
-      const [ofA, ofB] = [meeting(a), meeting(b)];
-      const excluding = ofA.size > 0 && ofB.size > 0 && ofA.isDisjointFrom(ofB);
-      expect(excludingEachOther([a, b], plenty())({ classification: 'Public', sourceRegion: 'EU', operationType: 'Store' }), `${a.text}; ${b.text}`).toBe(excluding);
-    }));
-  });
+it('a selector leaves exactly the values of a label that it selects', async () => {
+  const operator = fc.constantFrom('In', 'NotIn', 'Exists', 'DoesNotExist');
+  const requirement = fc.record({ key: fc.constant('k'), operator, values: fc.subarray(['a', 'b', 'c', 'e'], { minLength: 1 }) });
+  const about = joined(fc.oneof(exactly('pod.labels.k'), fc.constant('has(pod.labels.k)')));
+  await fc.assert(fc.property(about, fc.array(requirement, { maxLength: 2 }), (text, matchExpressions) => {
+    const [one, podSelector] = [ofFewValues(text, 'requirement')!, { matchExpressions }];
+    const selected = [{}, ...[...'abcdef'].map((k) => ({ k }))].filter((labels) => selects(podSelector, labels));
+    const answers = new Set(selected.map((labels) => meets(one, inputOf({ labels }))));
+    expect(onlyAnswer(one, ALL, plenty(), selections([one], { podSelector })), text).toBe(answers.size === 1 ? [...answers][0] : undefined);
+  }), { numRuns: 300 });
 });
 
 it.each([
   'pod.cpuMillis + 1 > 5', 'pod.cpuMillis > pod.priority', 'pod.memoryBytes < 9007199254740993', 'size(pod.images) > 1', 'pod.images[0] == "a"', '"a" in pod.images', 'pod.serviceAccount < "m"',
   'pod.serviceAccount.lowerAscii() == "a"', '"abc".startsWith(pod.serviceAccount)', '[pod.serviceAccount].all(s, s == "a")', 'pod.labels.all(k, k != "a")', 'pod.labels[data.classification] == "a"',
-  '"GDPR" in data.regulations', 'pod.containers.all(c, "ALL" in c.capabilitiesDropped)', 'pod.containers.all(c, pod.images.all(i, i == "a"))', 'pod.images.all(i, i == "a") ? false : true',
+  'size(pod.volumeTypes) < 2', 'pod.volumeTypes.exists_one(v, v == "a")', 'pod.sysctls.all(s, size(s) == 0)', 'pod.sysctls.all(s, s in pod.volumeTypes)', 'pod.sysctls == ["a"]', 'size(agreements) == 0',
+  'pod.images.exists_one(i, i == "a")', 'pod.containers.all(c, pod.images.all(i, i == "a"))', 'pod.images.all(i, i == "a") ? false : true',
 ])('%s is not tried', (text) => {
   expect(ofFewValues(text, 'requirement')).toBeUndefined();
 });

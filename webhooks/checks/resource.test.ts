@@ -319,7 +319,8 @@ describe('warnOfMeaning', () => {
       withRequirement({ regions: ['US'] }),
       [/rule stays demands US and BisoPolicy sovereignty\/stays demands EU: e\.g\. Process of Restricted data EU/],
     ],
-    ['a policy that narrows', withRequirement({ regions: ['EU', 'US'] }), []],
+    ['a policy that allows one more region', withRequirement({ regions: ['EU', 'US'] }), [/rule stays allows the region US, which BisoPolicy sovereignty\/stays still refuses/]],
+    ['a policy that narrows', withRequirement({ regions: ['EU'], expression: 'pod.cpuMillis < 500' }), []],
     ['a policy of another class', { ...withRequirement({ regions: ['US'] }), classifications: ['Public'] }, []],
     ['a policy that only audits', { ...withRequirement({ regions: ['US'] }), violationAction: 'audit' }, []],
   ])('BisoPolicy: %s', (_name, spec, expected) =>
@@ -327,7 +328,7 @@ describe('warnOfMeaning', () => {
   );
 
   it('warns of an empty nodeSelector, which keeps a rule from being asked at admission', () => {
-    const selecting = (nodeSelector: object) => warn('BisoPolicy', { ...sovereigntySpec, rules: [{ ...rule, match: { nodeSelector } }] });
+    const selecting = (nodeSelector: object) => warn('BisoPolicy', { ...sovereigntySpec, rules: [{ ...rule, match: { nodeSelector } }] }, 'sovereignty');
     for (const empty of [{}, { matchLabels: {} }]) expect(selecting(empty)).toEqual([expect.stringMatching(/^spec\.rules\[0\]\.match\.nodeSelector is empty.* not at admission.*; leave it out$/)]);
     expect(selecting({ matchLabels: { ssd: 'true' } })).toEqual([]);
   });

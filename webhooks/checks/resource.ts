@@ -25,6 +25,7 @@ import type { PodLike } from '../../policy/pod/podLike.js';
 import { readTemplate } from '../../policy/pod/readTemplate.js';
 import type { AdmissionFacts, PolicySet, Violation } from '../../policy/types.js';
 import { invertedLimits, openedByConditions, overlappingRules, permittingRules, refusingPolicies, shadowingRules, unmeasuredConditions } from '../../policy/overlaps.js';
+import { redundantPolicy } from '../../policy/redundant.js';
 import { unsentNotices } from '../../policy/unsentNotices.js';
 import { guard } from '../../policy/violation.js';
 import { notEnforced, workloadGuards } from '../../policy/workloadGuards.js';
@@ -197,7 +198,7 @@ export const warnOfMeaning: Warn = (request, { client, now }) => {
   }
   if (kind === 'BisoPolicy') {
     const applied = { ...named, spec: spec as BisoPolicy['spec'] };
-    return [...emptyNodeSelectors(applied.spec), ...contradictingPolicies(client.policySet(), applied), ...permittingRules(client.policySet(), applied)];
+    return [...emptyNodeSelectors(applied.spec), ...[contradictingPolicies, redundantPolicy, permittingRules].flatMap((find) => find(client.policySet(), applied))];
   }
   if (kind === 'Proposal') return proposedParameters(spec as Proposal['spec']);
   if (kind === 'Agreement') return [...unmetPolicies(client.policySet(), spec as Agreement['spec']), ...idleRules(spec as Agreement['spec'])];

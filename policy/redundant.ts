@@ -1,0 +1,87 @@
+// A policy that refuses nothing which those in force do not: whoever applies one mostly means to allow more, and policies only add up. Warned of, with an example.
+import type { BisoPolicySpec, BisoRule } from '../api/index.js';
+import { PLACES } from '../api/labels.js';
+import { matchesWithin } from './contradictions.js';
+import { policySpeaksOf, refusing, REQUESTS, shortened, shown, within } from './exampleRequests.js';
+import { anyRegion, coversRegion } from './regions.js';
+import { ALL, not, ofFewValues, pathsOf, selections, type Triable, type Values } from './trials/demands.js';
+import { matterOf, worded, type Example } from './trials/example.js';
+import { matchedByPolicy } from './trials/matched.js';
+import { exampleOf, wholeBudget, type Budget } from './trials/trials.js';
+import type { Named, PolicySet } from './types.js';
+
+/** To compare what two rules match. */
+const STEPS_A_PAIR = 10;
+
+interface Asking {
+  policy: Named<BisoPolicySpec>;
+  rule: BisoRule;
+  matched: Values;
+  expression(): Triable | undefined;
+}
+
+const askingOf = (policy: Named<BisoPolicySpec>): Asking[] =>
+  refusing(policy).map((rule) => {
+    let found: [Triable | undefined] | undefined;
+    return { policy, rule, matched: matchedByPolicy(policy.spec, rule), expression: () => (found ??= [ofFewValues(rule.requirement.expression, 'requirement')])[0] };
+  });
+
+const regionsWithin = (narrow: readonly string[] | undefined, wide: readonly string[] | undefined) => anyRegion(wide) || (!anyRegion(narrow) && narrow!.every((region) => wide!.includes(region)));
+
+const matchesAllOf = (wide: Asking, narrow: Asking) =>
+  Object.entries(narrow.matched).every(([member, values]) => values.every((value) => wide.matched[member]!.includes(value))) &&
+  regionsWithin(narrow.rule.match?.destinationRegions, wide.rule.match?.destinationRegions) &&
+  matchesWithin(narrow.rule, wide.rule);
+
+/** A pod that `mine` matches, and that meets the first expression and not the second. Undefined also where they are about different things. */
+function meetingOnly(mine: Asking, [met, missed]: readonly Asking[], budget: Budget) {
+  const [first, second] = [met!.expression(), missed!.expression()];
+  if (!first || !second || new Set(pathsOf([first]).map(matterOf)).isDisjointFrom(new Set(pathsOf([second]).map(matterOf)))) return undefined;
+  return exampleOf([...selections([first, second], mine.rule.match), first, not(second)], { ...ALL, ...mine.matched }, budget);
+}
+
+/** Every other action does something to pods that run, too. */
+const actsAs = ({ policy: theirs }: Asking, { policy: mine }: Asking) => ['reject_workload', theirs.spec.violationAction].includes(mine.spec.violationAction);
+
+function refusesAllOf(theirs: Asking, mine: Asking, budget: Budget): boolean {
+  const [here, there] = [mine.rule.requirement, theirs.rule.requirement];
+  if ((budget.steps -= STEPS_A_PAIR) < 0 || !actsAs(theirs, mine)) return false;
+  if (!regionsWithin(there.regions, here.regions) || (here.agreementInForce && !there.agreementInForce) || !matchesAllOf(theirs, mine)) return false;
+  return here.expression === undefined || here.expression === there.expression || meetingOnly(mine, [theirs, mine], budget) === null;
+}
+
+/** Without what only `theirs` reads, if that makes no difference. */
+function essenceOf(example: Example, mine: Asking, theirs: Asking, budget: Budget): Example {
+  const own = pathsOf([mine.expression()!]);
+  const essence = new Map([...example].filter(([path]) => own.includes(path)));
+  const fixed = Object.fromEntries([...essence].map(([path, value]) => [path, [value]]));
+  return exampleOf([theirs.expression()!], { ...ALL, ...mine.matched, ...fixed }, budget) === null ? essence : example;
+}
+
+/** What `mine` lets pass and `theirs` refuses, in words. */
+function allowedInVain(mine: Asking, theirs: Asking, budget: Budget): string | undefined {
+  const [here, there] = [mine.rule.requirement.regions, theirs.rule.requirement.regions];
+  const place = anyRegion(here) ? undefined : PLACES.find((one) => coversRegion(here, one) && !coversRegion(there, one));
+  const example = place === undefined && meetingOnly(mine, [mine, theirs], budget);
+  return example ? shortened(worded(essenceOf(example, mine, theirs, budget))) : place && `the region ${place}`;
+}
+
+export function redundantPolicy({ policies }: PolicySet, applied: Named<BisoPolicySpec>): string[] {
+  const [own, budget] = [askingOf(applied), wholeBudget()];
+  const inForce = own.length === 0 ? [] : policies.filter(({ name }) => name !== applied.name).flatMap(askingOf);
+  const pairs: (readonly [mine: Asking, theirs: Asking])[] = [];
+  for (const mine of own) {
+    const theirs = inForce.find((other) => refusesAllOf(other, mine, budget));
+    if (!theirs) return [];
+    pairs.push([mine, theirs]);
+  }
+  const nameOf = ({ policy, rule }: Asking) => `BisoPolicy ${policy.name}/${rule.name}`;
+  for (const [mine, theirs] of pairs) {
+    const allowed = allowedInVain(mine, theirs, budget);
+    if (allowed) return [`refuses no pod that others allow, and policies add up: rule ${mine.rule.name} allows ${allowed}, which ${nameOf(theirs)} still refuses; change that, or make a PolicyException`];
+  }
+  return pairs.slice(0, 1).flatMap(([mine, theirs]) => {
+    const request = REQUESTS.find((one) => policySpeaksOf(applied, mine.rule, one));
+    return request ? `refuses no pod that others allow: rule ${mine.rule.name} overlaps ${nameOf(theirs)}, e.g. for ${shown(request)}${within(mine.rule.match)}` : [];
+  });
+}
