@@ -103,6 +103,16 @@ describe('contradictingPolicies', () => {
     const large = asking('large', '!has(pod.labels.tier) || pod.labels.tier != "db" || pod.cpuMillis >= 4000');
     expect(contradictingPolicies(aPolicySet({ policies: [large] }), small)).toEqual(Array(count).fill(expect.stringContaining('(of pods with tier=db) can run nowhere')));
   });
+  it('names a rule that forbids the label by which another selects', () => {
+    const gold = aPolicy('gold', { rules: [aRule({ match: { podSelector: { matchLabels: { tier: 'gold' } } }, requirement: { expression: 'pod.labels.tier == "gold" && !pod.privileged' } })] });
+    expect(contradictingPolicies(aPolicySet({ policies: [asking('silver', 'pod.labels.tier == "silver"')] }), gold)).toEqual([expect.stringContaining('whatever its pod.labels.tier: ')]);
+  });
+  it('still compares sizes when lists have used up their tries', () => {
+    const none = `!${JSON.stringify([...'abcdefghijkl'])}.exists(type, type in pod.volumeTypes)`;
+    const mine = aPolicy('mine', { rules: [none, 'pod.cpuMillis >= 8000'].map((expression, at) => aRule({ name: `r${at}`, match: {}, requirement: { expression } })) });
+    const policies = [asking('volumes', '"a" in pod.volumeTypes'), asking('limits', 'pod.cpuMillis <= 4000')];
+    expect(contradictingPolicies(aPolicySet({ policies }), mine)).toEqual([expect.stringContaining('BisoPolicy limits/rule')]);
+  });
   const within = (name: string, regions: NonNullable<BisoRule['requirement']['regions']>, match = {}) => aPolicy(name, { rules: [aRule({ match, requirement: { regions } })] });
   it('names three rules that leave no region, though each two leave one', () => {
     const others = [within('west', ['US', 'EU']), asking('not-us', 'node.region != "US"')];

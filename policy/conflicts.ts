@@ -113,9 +113,9 @@ function noCommonPod(mine: Limiting, theirs: Limiting, budget: Budget): string[]
   if (shared.length === 0 || apart(mine, theirs)) return [];
   const [here, there] = [mine.speaksOf(), theirs.speaksOf()];
   if (!here.some((speaks, at) => speaks && there[at])) return [];
-  const both = [mine.expression, theirs.expression] as const;
-  const selected = selections(both, mine.rule.match, theirs.rule.match);
-  const excluding = onceForEach(both, (pod) => excludeEachOther(both, pod, budget, selected));
+  const both = [mine.expression, theirs.expression];
+  const groups = [mine, theirs].map(({ rule, expression }) => [...selections(both, rule.match), expression]);
+  const excluding = onceForEach(both, (pod) => excludeEachOther(groups, pod, budget));
   const request = REQUESTS.find((_, at) => here[at] && there[at] && budget.steps >= 0 && excluding(PODS[at]!));
   if (!request) return [];
   return [`no pod meets both rule ${mine.rule.name} and ${nameOf(theirs)}, whatever its ${shared.join(' and ')}: e.g. ${runsNowhere(request, mine, theirs)}`];

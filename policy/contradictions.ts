@@ -84,11 +84,18 @@ export function selectNothingTogether(selectors: readonly (LabelSelector | undef
   return listed.values().map((key) => leftByAll(all.flatMap((byKey) => byKey.get(key) ?? []))).some((left) => excludeEachOther(left, left));
 }
 
-const NEGATED: Readonly<Record<string, string>> = { In: 'NotIn', NotIn: 'In', Exists: 'DoesNotExist', DoesNotExist: 'Exists' };
+const ANY: Left = { mayBeAbsent: true, not: new Set() };
+
+function leavesNoMore(narrow: Left, wide: Left): boolean {
+  if (narrow.mayBeAbsent && !wide.mayBeAbsent) return false;
+  return narrow.values ? narrow.values.values().every((value) => permits(wide, value)) : !wide.values && wide.not.isSubsetOf(narrow.not);
+}
 
 /** All labels that satisfy the first satisfy the second. */
-export const selectsWithin = (narrow: LabelSelector | undefined, wide: LabelSelector = {}): boolean =>
-  requirementsOf(wide).every((one) => disjointSelectors(narrow, { matchExpressions: [{ ...one, operator: NEGATED[one.operator] }] } as LabelSelector));
+export function selectsWithin(narrow: LabelSelector | undefined, wide: LabelSelector | undefined): boolean {
+  const left = narrow && summaryOf(narrow).byKey;
+  return wide === undefined || summaryOf(wide).byKey.entries().every(([key, allowed]) => leavesNoMore(left?.get(key) ?? ANY, allowed));
+}
 
 export const SELECTORS = ['podSelector', 'namespaceSelector', 'nodeSelector'] as const;
 

@@ -98,7 +98,10 @@ export function typeAt(path: string): string | undefined {
 }
 
 const ITEMS: Schema = { 'list<string>': 'string[]', 'list<int>': 'int[]' };
-const typeIn = (schema: Schema, member: string): string | undefined => (member.endsWith('[]') ? ITEMS[schema[member.slice(0, -2)] ?? ''] : schema[member]);
+function typeIn(schema: Schema, member: string): string | undefined {
+  if (member.endsWith('[]')) return ITEMS[typeIn(schema, member.slice(0, -2)) ?? ''];
+  return Object.hasOwn(schema, member) ? schema[member] : undefined;
+}
 
 function environmentsWith(container: Schema): Readonly<Record<ExpressionUse, Environment>> {
   const basis = registerOwnFunctions(new Environment({ unlistedVariablesAreDyn: false, limits: LIMITS }))

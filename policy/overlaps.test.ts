@@ -36,11 +36,16 @@ describe('overlappingRules', () => {
   });
   it.each([
     ['flow.destinationRegion == "APAC" && data.classification != "Public"', 'Process of Internal data US → APAC'],
+    ['flow.destinationRegion == "Global"', 'Process of Public data US → Global'],
     ['flow.requestsPerSecond >= 100', 'Process of Public data US → US'],
     ['flow.requestsPerSecond / 2 > 100', 'Process of Public data US → US'],
   ])('gives an example that %s does not rule out', (expression, example) => {
     const applied = aTrafficRule('slow', { conditions: { expression: 'flow.requestsPerSecond <= 100' } });
     expect(overlappingRules(with_(red('other', { conditions: { expression } })), applied)).toEqual([expect.stringContaining(`e.g. ${example}: `)]);
+  });
+  it('knows that a rule matches who lacks the label that its expression reads', () => {
+    const unlabelled = red('other', { source: { podSelector: { matchExpressions: [{ key: 'tier', operator: 'DoesNotExist' }] } } });
+    expect(overlappingRules(with_(unlabelled), aTrafficRule('gold', { conditions: { expression: 'pod.labels.tier == "gold"' } }))).toHaveLength(1);
   });
   it('says nothing of a rule for what others leave, but of one to which they leave nothing', () => {
     const rest = red('rest', { priority: 0 });

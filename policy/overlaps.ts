@@ -8,9 +8,9 @@ import { limited, policySpeaksOf, refusing, REQUESTS, shown, within, type Reques
 import { compileExpression } from './expression.js';
 import { anyRegion, coversRegion } from './regions.js';
 import { MINUTES_PER_DAY, minutesOf } from './trafficLight/flowConditions.js';
-import { ALL, ofFewValues, selections, type Triable, type Values } from './trials/demands.js';
+import { ALL, ofFewValues, selections, type Demand, type Values } from './trials/demands.js';
 import { matchedByTrafficRule } from './trials/matched.js';
-import { exampleOf, onceForEach, wholeBudget, type Budget } from './trials/trials.js';
+import { exampleOf, wholeBudget, type Budget } from './trials/trials.js';
 import { protocolOf, type Named, type PolicySet } from './types.js';
 
 /** Whether the rule could speak of the request, as far as class, regions and operation tell. */
@@ -51,21 +51,38 @@ function keptApart(a: TrafficRuleSpec, b: TrafficRuleSpec): boolean {
   );
 }
 
-const valuesOf = ({ classification, clearance, source, destination, operation }: Request): Values => ({
-  'data.classification': [classification], 'data.sourceRegion': [source], 'data.operationType': [operation],
-  'flow.sourceRegion': [source], 'flow.destinationRegion': [destination], 'flow.destinationClassification': [clearance],
-});
+/** A rule also matches what its expression cannot be evaluated for. */
+function conditionOf({ conditions }: TrafficRuleSpec): Demand[] {
+  const expression = ofFewValues(conditions?.expression, 'condition');
+  const holds: Demand['holds'] = (input) => {
+    try {
+      return expression!.holds(input);
+    } catch {
+      return true;
+    }
+  };
+  return expression ? [{ ...expression, holds }] : [];
+}
 
-/** A flow that both may match: their expressions rule one out only where `ofFewValues` and the budget let that be known. */
-function commonFlow(both: readonly [TrafficRuleSpec, TrafficRuleSpec], conditionOf: (spec: TrafficRuleSpec) => Triable | undefined, budget: Budget): Request | undefined {
-  const spoken = FLOWS.values().filter((request) => both.every((spec) => ruleSpeaksOf(spec, request)));
-  const expressions = budget.steps < 0 ? [] : both.flatMap((spec) => conditionOf(spec) ?? []);
-  if (expressions.length === 0) return spoken.next().value;
+const TOLD_BY = [
+  ['classification', 'data.classification'], ['operation', 'data.operationType'], ['source', 'data.sourceRegion'],
+  ['source', 'flow.sourceRegion'], ['destination', 'flow.destinationRegion'], ['clearance', 'flow.destinationClassification'],
+] as const;
+
+/** A flow that both may match. Their expressions count where they can be tried, and while the budget lasts. */
+function commonFlow(both: readonly [TrafficRuleSpec, TrafficRuleSpec], budget: Budget): Request | undefined {
+  const isCommon = (request: Request) => both.every((spec) => ruleSpeaksOf(spec, request));
+  const first = FLOWS.find(isCommon);
+  const expressions = first && budget.steps >= 0 ? both.flatMap(conditionOf) : [];
+  if (!first || expressions.length === 0) return first;
   const [here, there] = both.map(matchedByTrafficRule) as [Values, Values];
-  const live = Object.fromEntries(['flow.encrypted', 'flow.healthy'].map((member) => [member, here[member]!.filter((value) => there[member]!.includes(value))]));
-  const demands = [...selections(expressions, ...both.map(({ source }) => source)), ...expressions];
-  const mayMatch = onceForEach(demands, (values) => exampleOf(demands, values, budget) !== null);
-  return spoken.find((request) => mayMatch({ ...ALL, ...live, ...valuesOf(request) }));
+  const matched = Object.fromEntries(Object.entries(here).map(([member, values]) => [member, values.filter((value) => there[member]!.includes(value))]));
+  const example = exampleOf([...selections(expressions, ...both.map(({ source }) => source)), ...expressions], { ...ALL, ...matched }, budget);
+  if (example === null) return undefined;
+  const told: Partial<Request> = Object.fromEntries(TOLD_BY.flatMap(([part, path]) => (example?.has(path) ? [[part, example.get(path)]] : [])));
+  const flow = { ...first, ...told };
+  const toItsOwnClass = { ...flow, clearance: told.clearance ?? flow.classification };
+  return isCommon(toItsOwnClass) ? toItsOwnClass : flow;
 }
 
 export const selectsAll = (selector: LabelSelector | undefined) => Object.keys(selector?.matchLabels ?? {}).length + (selector?.matchExpressions ?? []).length === 0;
@@ -95,14 +112,13 @@ const isFallback = (first: TrafficRuleSpec, second: TrafficRuleSpec) =>
 
 /** Rules of another light for a common request, or of other obligations and the same priority: which of the two decides is said. */
 export function overlappingRules({ rules }: PolicySet, applied: Named<TrafficRuleSpec>): string[] {
-  const [budget, own] = [wholeBudget(), ofFewValues(applied.spec.conditions?.expression, 'condition')];
-  const conditionOf = (spec: TrafficRuleSpec) => (spec === applied.spec ? own : ofFewValues(spec.conditions?.expression, 'condition'));
+  const budget = wholeBudget();
   return limited(
     rules
       .filter(({ name, spec }) => name !== applied.name && (spec.light !== applied.spec.light || spec.priority === applied.spec.priority))
       .flatMap((other) => {
         const [first, second] = comparePrecedence(applied, other) < 0 ? [applied, other] : [other, applied];
-        const common = overrules(first.spec, second.spec) && !keptApart(applied.spec, other.spec) && commonFlow([applied.spec, other.spec], conditionOf, budget);
+        const common = overrules(first.spec, second.spec) && !keptApart(applied.spec, other.spec) && commonFlow([applied.spec, other.spec], budget);
         if (!common || isFallback(first.spec, second.spec)) return [];
         const lost = dropped(first.spec, second.spec);
         const without = lost.length > 0 ? ` by its name, without ${lost.join(', ')} of ${second.name}; give one of them a higher priority, and all obligations that are to hold` : '';

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { BisoRule } from '../api/index.js';
 import { redundantPolicy } from './redundant.js';
-import { aPolicy, aPolicySet, aRule } from './testing/builders.js';
+import { anException, aPolicy, aPolicySet, aRule } from './testing/builders.js';
 
 type Requirement = BisoRule['requirement'];
 const policyOf = (name: string, requirements: Requirement[], match = {}, more = {}) =>
@@ -26,6 +26,10 @@ it.each<[Requirement, Requirement, string?]>([
   [{ expression: 'size(agreements) > 0' }, { expression: 'size(agreements) > 0' }, 'overlaps'],
   [large, { expression: 'pod.cpuMillis <= 4000 && pod.memoryBytes <= 100' }, 'allows pod.cpuMillis 4001, which'],
   [small, { expression: 'pod.cpuMillis <= 4000 && pod.memoryBytes <= 100' }, 'allows pod.cpuMillis 3999, pod.memoryBytes 101, which'],
+  [large, { expression: 'pod.cpuMillis > 0 && pod.cpuMillis <= 4000' }, 'allows pod.cpuMillis 0, which'],
+  [{ expression: 'node.region != "US"' }, { expression: 'node.region in ["EU", "APAC"]' }, 'overlaps'],
+  [large, { expression: 'pod.cpuMillis <= 4000 && node.zone == "a"' }],
+  [{ expression: 'data.operationType != "Transfer"' }, { expression: 'data.operationType != "Transfer" && !pod.privileged' }],
   [small, large],
   [{ expression: 'pod.cpuMillis >= 100' }, small],
   [{ ...large, agreementInForce: true }, small],
@@ -50,4 +54,9 @@ it('needs another policy for each rule, and not its own former text or an audit'
   expect(said(mine, policyOf('limits', [small]))).toEqual([]);
   expect(said(mine, policyOf('limits', [small]), policyOf('mine', [{ regions: ['EU'] }]), policyOf('audit', [{ regions: ['EU'] }], {}, { violationAction: 'audit' }))).toEqual([]);
   expect(said(mine, policyOf('limits', [small]), policyOf('eu', [{ regions: ['EU'] }]))).toEqual([expect.stringContaining('BisoPolicy limits/r0 still refuses')]);
+});
+
+it('says nothing of a limit for the pods that an exception lets past the stricter one', () => {
+  const exceptions = [anException('big', { targets: [{ kind: 'BisoPolicy', name: 'limits', rules: ['r0'] }] })];
+  expect(redundantPolicy(aPolicySet({ policies: [policyOf('limits', [small])], exceptions }), policyOf('more', [large]))).toEqual([]);
 });

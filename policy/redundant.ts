@@ -34,11 +34,16 @@ const matchesAllOf = (wide: Asking, narrow: Asking) =>
   matchesWithin(narrow.rule, wide.rule);
 
 /** A pod that `mine` matches, and that meets the first expression and not the second. Undefined also where they are about different things. */
-function meetingOnly(mine: Asking, [met, missed]: readonly Asking[], budget: Budget) {
+function meetingOnly(mine: Asking, [met, missed]: readonly Asking[], values: Values, budget: Budget) {
   const [first, second] = [met!.expression(), missed!.expression()];
   if (!first || !second || new Set(pathsOf([first]).map(matterOf)).isDisjointFrom(new Set(pathsOf([second]).map(matterOf)))) return undefined;
-  return exampleOf([...selections([first, second], mine.rule.match), first, not(second)], { ...ALL, ...mine.matched }, budget);
+  return exampleOf([...selections([first, second], mine.rule.match), first, not(second)], { ...values, ...mine.matched }, budget);
 }
+
+/** An expression is not asked where the pod or node that it reads is not known, as of a flow. */
+const NEEDS = [null, 'region', 'node'];
+const isAskedAsOften = (theirs: Triable | undefined, mine: Triable | undefined) =>
+  !!theirs && !!mine && (!theirs.needsPod || mine.needsPod) && NEEDS.indexOf(theirs.needsNode) <= NEEDS.indexOf(mine.needsNode);
 
 /** Every other action does something to pods that run, too. */
 const actsAs = ({ policy: theirs }: Asking, { policy: mine }: Asking) => ['reject_workload', theirs.spec.violationAction].includes(mine.spec.violationAction);
@@ -47,7 +52,8 @@ function refusesAllOf(theirs: Asking, mine: Asking, budget: Budget): boolean {
   const [here, there] = [mine.rule.requirement, theirs.rule.requirement];
   if ((budget.steps -= STEPS_A_PAIR) < 0 || !actsAs(theirs, mine)) return false;
   if (!regionsWithin(there.regions, here.regions) || (here.agreementInForce && !there.agreementInForce) || !matchesAllOf(theirs, mine)) return false;
-  return here.expression === undefined || here.expression === there.expression || meetingOnly(mine, [theirs, mine], budget) === null;
+  if (here.expression === undefined || here.expression === there.expression) return true;
+  return isAskedAsOften(theirs.expression(), mine.expression()) && meetingOnly(mine, [theirs, mine], ALL, budget) === null;
 }
 
 /** Without what only `theirs` reads, if that makes no difference. */
@@ -62,13 +68,15 @@ function essenceOf(example: Example, mine: Asking, theirs: Asking, budget: Budge
 function allowedInVain(mine: Asking, theirs: Asking, budget: Budget): string | undefined {
   const [here, there] = [mine.rule.requirement.regions, theirs.rule.requirement.regions];
   const place = anyRegion(here) ? undefined : PLACES.find((one) => coversRegion(here, one) && !coversRegion(there, one));
-  const example = place === undefined && meetingOnly(mine, [mine, theirs], budget);
+  const example = place === undefined && meetingOnly(mine, [mine, theirs], { ...ALL, 'node.region': PLACES }, budget);
   return example ? shortened(worded(essenceOf(example, mine, theirs, budget))) : place && `the region ${place}`;
 }
 
-export function redundantPolicy({ policies }: PolicySet, applied: Named<BisoPolicySpec>): string[] {
+export function redundantPolicy({ policies, exceptions = [] }: PolicySet, applied: Named<BisoPolicySpec>): string[] {
   const [own, budget] = [askingOf(applied), wholeBudget()];
-  const inForce = own.length === 0 ? [] : policies.filter(({ name }) => name !== applied.name).flatMap(askingOf);
+  // A looser policy can be there for the pods that an exception lets past the stricter one.
+  const excepted = new Set(exceptions.flatMap(({ spec }) => spec.targets).flatMap(({ kind, name }) => (kind === 'BisoPolicy' ? name : [])));
+  const inForce = own.length === 0 ? [] : policies.filter(({ name }) => name !== applied.name && !excepted.has(name)).flatMap(askingOf);
   const pairs: (readonly [mine: Asking, theirs: Asking])[] = [];
   for (const mine of own) {
     const theirs = inForce.find((other) => refusesAllOf(other, mine, budget));

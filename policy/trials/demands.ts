@@ -25,7 +25,7 @@ export interface Demand extends Uses {
   wanted: boolean;
 }
 /** An expression that few values show the whole of. */
-export type Triable = Demand & Pick<CompiledExpression, 'text' | 'needsNode' | 'members'>;
+export type Triable = Demand & Pick<CompiledExpression, 'text' | 'needsNode' | 'needsPod' | 'members'>;
 
 export const not = (demand: Demand): Demand => ({ ...demand, wanted: !demand.wanted });
 
@@ -46,12 +46,12 @@ const TRIED = {
 export function ofFewValues(source: string | undefined, use: ExpressionUse): Triable | undefined {
   const compiled = source === undefined ? undefined : compileExpression(source, use);
   if (!compiled?.ok) return undefined;
-  const { text, needsNode, members, holds, uses, cost } = compiled.expression;
+  const { text, needsNode, needsPod, members, holds, uses, cost } = compiled.expression;
   // A condition is asked of flows too, which have no container.
   if (use === 'condition' && members().some((member) => member === 'pod.images' || member === 'pod.containers')) return undefined;
   const found = uses();
   if (!found?.uses.length || !found.uses.every((one) => Object.hasOwn(ALL, one.path) || hasSamples(typeAt(one.path), one))) return undefined;
-  return { text, needsNode, members, holds, ...found, steps: () => cost('whole', TRIED).steps, wanted: true };
+  return { text, needsNode, needsPod, members, holds, ...found, steps: () => cost('whole', TRIED).steps, wanted: true };
 }
 
 export type Selectors = Partial<Record<(typeof SELECTED)[number]['kind'], LabelSelector | undefined>>;

@@ -29,7 +29,8 @@ export function inputOf(example: Example): ExpressionInput {
   const of = (owner: string) =>
     Object.fromEntries(given.flatMap(([path, value]) => (path.startsWith(`${owner}.`) ? [[path.slice(owner.length + 1, Array.isArray(value) ? -2 : undefined), value]] : [])));
   const labelled = (owner: string) => ({ ...of(owner), labels: of(`${owner}.labels`) as Record<string, string> });
-  const images = [example.get(IMAGE), example.get(matterOf(IMAGE))].filter((image) => typeof image === 'string');
+  const tried = [example.get(IMAGE), example.get(matterOf(IMAGE))].filter((image) => typeof image === 'string');
+  const images = tried.length > 0 ? tried : [''];
   const pod = { ...NO_POD, ...labelled('pod'), nodeSelector: of('pod.nodeSelector') as Record<string, string>, images, containers: [containerOf(of('pod.containers[]'))] };
   const facts = { ...NO_REQUEST.facts, ...of('request'), namespace: { name: '', ...labelled('namespaceObject') }, data: { ...NO_DATA, ...of('data') } as DataFacts, pod };
   return { facts, node: labelled('node') as NodeFacts, agreements: [], flow: { ...NO_FLOW, ...of('flow') } };

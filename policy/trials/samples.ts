@@ -49,7 +49,8 @@ export function* samplesOf(type: string, uses: readonly Use[]): Generator<Value>
   if (type === 'bool') return yield* [false, true];
   if (type === 'int') {
     const around = uses.flatMap(({ constants }) => constants.map(Number)).flatMap((one) => [one - 1, one, one + 1]);
-    return yield* around.length > 0 ? [...new Set(around)].sort((a, b) => a - b) : [0];
+    // Few members can be below 0, so these are the last to become an example.
+    return yield* around.length > 0 ? [...new Set(around)].sort((a, b) => Number(a < 0) - Number(b < 0) || a - b) : [0];
   }
   yield* textsOf(uses);
   if (type === 'label') yield undefined;

@@ -2,7 +2,7 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { compileExpression } from '../expression.js';
-import { NO_POD, type ExpressionInput } from '../expressionVariables.js';
+import { NO_POD, typeAt, type ExpressionInput } from '../expressionVariables.js';
 import { selects } from '../labelSelector.js';
 import type { ContainerFacts, PodFacts } from '../types.js';
 import { NO_REQUEST } from '../validatePolicy.js';
@@ -51,7 +51,7 @@ const ofVolumes = fc.oneof(
 );
 const ofContainers = fc.oneof(
   quantified('pod.containers', 'c', joined(fc.constantFrom('c.privileged', '!c.privileged', 'c.image == "a"', 'c.image != "a"', '80 in c.hostPorts', 'size(c.hostPorts) == 0'))),
-  quantified('pod.images', 'i', fc.constantFrom('i == "a"', 'i != "a"')),
+  quantified('pod.images', 'i', fc.constantFrom('i == "a"', 'i != "a"', 'pod.privileged')),
   fc.constantFrom('pod.privileged', '!pod.privileged'),
 );
 const CONTAINERS = [true, false].flatMap((privileged) => ['a', 'b'].flatMap((image) => [[], [80], [81]].map((hostPorts) => ({ name: '', image, privileged, hostPorts }) as ContainerFacts)));
@@ -103,6 +103,10 @@ it.each([
   expect(ofFewValues(text, 'requirement')).toBeUndefined();
 });
 
+it('knows no member that every object has', () => {
+  expect(['pod.constructor', 'pod.constructor[]', 'pod.containers[].toString'].map(typeAt)).toEqual([undefined, undefined, undefined]);
+});
+
 it('reckons no constant that grows with each loop', () => {
   const text = Array.from({ length: 10 }).reduce<string>((body) => `[${Array(10).fill('n').join('*')}].all(n, ${body})`, 'pod.cpuMillis < n');
   expect(compileExpression(`[9].all(n, ${text})`).ok).toBe(true);
@@ -123,4 +127,11 @@ it('gives up on more parts of a text than there is time for', () => {
   const budget = wholeBudget();
   expect(onlyAnswer(ofFewValues(`[${parts.join()}].all(p, pod.serviceAccount.contains(p))`, 'requirement')!, ALL, budget)).toBeUndefined();
   expect(budget.steps).toBeLessThan(0);
+});
+
+it('pays for the samples of constants that are never evaluated', () => {
+  const text = `[].all(z, ["${'x'.repeat(500)}"].all(long, ${twenty((i) => `long + "${i}"`)}.all(type, type in pod.volumeTypes))) || pod.cpuMillis > 0`;
+  const budget = { steps: 1e6 };
+  expect(exampleOf([ofFewValues(text, 'requirement')!], ALL, budget)).toBeInstanceOf(Map);
+  expect(1e6 - budget.steps).toBeGreaterThan((20 * 500) / 16);
 });

@@ -1,4 +1,5 @@
 // Finds out what expressions can answer by trying values that stand for all of what they read. For whoever applies a policy: validators do not ask this.
+import type { Use } from '../expressionUses.js';
 import { typeAt } from '../expressionVariables.js';
 import { pathsOf, not, type Demand, type Values } from './demands.js';
 import { inputOf, matterOf, podsLike, type Example } from './example.js';
@@ -10,10 +11,13 @@ const MOST_STEPS = 100_000;
 export const STEPS_A_TRY = 100;
 /** For each further value in them. */
 const STEPS_A_PATH = 5;
+const CHARACTERS_A_STEP = 16;
 export interface Budget {
   steps: number;
+  /** Each constant doubles the tries of a list, so trials with lists pay from this and leave the others theirs. */
+  forLists?: Budget;
 }
-export const wholeBudget = (): Budget => ({ steps: MOST_STEPS });
+export const wholeBudget = (): Budget => ({ steps: MOST_STEPS, forLists: { steps: MOST_STEPS } });
 
 function* examplesOf([path, ...others]: readonly string[], valuesAt: (path: string) => Iterable<Value>): Generator<Example> {
   if (path === undefined) return yield new Map();
@@ -37,14 +41,29 @@ function meets(demands: readonly Demand[], example: Example): boolean | undefine
   return true;
 }
 
+/** Also constants that are never evaluated go into samples. */
+const stepsToSample = (uses: readonly Use[]) => uses.reduce((sum, { constants }) => sum + constants.join().length, 0) / CHARACTERS_A_STEP;
+
+/** Ends with undefined when the budget is spent. */
+function* triesOf(demands: readonly Demand[], values: Values, budget: Budget): Generator<Example | undefined> {
+  const [paths, usesOf] = [pathsOf(demands), Map.groupBy(demands.flatMap(({ uses }) => uses), ({ path }) => matterOf(path))];
+  const purse = (paths.some((path) => typeAt(path)?.endsWith('[]')) && budget.forLists) || budget;
+  if ((budget.steps -= STEPS_A_PATH * paths.length) < 0 || purse.steps < 0) return yield undefined;
+  const steps = demands.reduce((sum, demand) => sum + demand.steps(), STEPS_A_TRY + STEPS_A_PATH * (paths.length - 1));
+  const sampled = (path: string) => {
+    const uses = usesOf.get(matterOf(path))!;
+    purse.steps -= stepsToSample(uses);
+    return samplesOf(typeAt(path)!, uses);
+  };
+  for (const example of examplesOf(paths, (path) => values[path] ?? sampled(path))) yield (purse.steps -= steps) < 0 ? undefined : example;
+}
+
 /** A request that meets all demands; null if there is none. Undefined: one of them fails, the budget is spent, or it can take a pod with several containers. */
 export function exampleOf(demands: readonly Demand[], values: Values, budget: Budget): Example | null | undefined {
-  const [paths, usesOf] = [pathsOf(demands), Map.groupBy(demands.flatMap(({ uses }) => uses), ({ path }) => matterOf(path))];
-  const steps = demands.reduce((sum, demand) => sum + demand.steps(), STEPS_A_TRY + STEPS_A_PATH * (paths.length - 1));
   const containers = demands.reduce((sum, { wanted, witnesses }) => sum + (wanted ? witnesses.ofMeeting : witnesses.ofMissing), 0);
   let isKnown = containers <= 1;
-  for (const example of examplesOf(paths, (path) => values[path] ?? samplesOf(typeAt(path)!, usesOf.get(matterOf(path))!))) {
-    if ((budget.steps -= steps) < 0) return undefined;
+  for (const example of triesOf(demands, values, budget)) {
+    if (!example) return undefined;
     const pods = podsLike(example);
     const met = pods !== 'none' && meets(demands, example);
     if (met === false) continue;
@@ -62,9 +81,9 @@ export function onlyAnswer(expression: Demand, values: Values, budget: Budget, g
   return meeting && missing === null ? true : undefined;
 }
 
-/** Whether a request that meets what is `given` can meet each of two expressions, but none both. Not so where that is not known. */
-export const excludeEachOther = (both: readonly [Demand, Demand], values: Values, budget: Budget, given: readonly Demand[] = []): boolean =>
-  exampleOf([...given, ...both], values, budget) === null && both.every((one) => exampleOf([...given, one], values, budget));
+/** Whether a request can meet each group of demands, but none all groups. Not so where that is not known. */
+export const excludeEachOther = (groups: readonly (readonly Demand[])[], values: Values, budget: Budget): boolean =>
+  exampleOf(groups.flat(), values, budget) === null && groups.every((group) => exampleOf(group, values, budget));
 
 /** Asks `find` once for all values that the demands cannot tell apart. */
 export function onceForEach<T>(demands: readonly Demand[], find: (values: Values) => T): (values: Values) => T {
