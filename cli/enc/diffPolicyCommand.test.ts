@@ -159,3 +159,10 @@ it('keeps the exception in force whose edit lacks approvals, and says so', async
   expect(world.warnings).toEqual([expect.stringMatching(/PolicyException pass does not count: .*; the version in force stays$/)]);
   expect(await diff(edit, '--remove')).toMatchObject({ exitCode: 1 });
 });
+
+it('says why a policy that is to allow more changes nothing', async () => {
+  const more = aPolicy('more', { ...euOnly.spec, rules: [{ ...euOnly.spec.rules[0]!, requirement: { regions: ['EU', 'US'] } }] });
+  const file = path.join(temporaryFolder({ 'more.json': JSON.stringify(manifest('BisoPolicy', more)) }), 'more.json');
+  expect(await runEnc(addDiffPolicyCommand, ['diff-policy', file])).toMatchObject({ exitCode: 0 });
+  expect(world.warnings).toEqual([expect.stringMatching(/^warning: BisoPolicy more: .* allows the region US, which BisoPolicy geographic-data-sovereignty\/eu-data-stays-in-eu still refuses/)]);
+});

@@ -7,23 +7,21 @@ import { CliError } from '../bpci/cliError.js';
 import { oneLine } from '../../api/oneLine.js';
 import { table } from '../bpci/table.js';
 import { inputName } from '../readInput.js';
-import { remark } from '../runProgram.js';
 import { openCluster } from './clusterReader.js';
 import { kubeconfigFile, type ChainFlags } from './config.js';
 import { impactOverDay, laterMoments, quotedAgain } from './impactOverDay.js';
 import { refusedChanges, unapproved, withApproved } from './manifests/asTaken.js';
-import { isPolicy, policiesOf } from './manifests/policiesOf.js';
+import { isPolicy, policiesOf, warningsOf } from './manifests/policiesOf.js';
 import { readManifests, type Manifest } from './manifests/readManifests.js';
 import { chainOptions, kubeconfigOption, outputOption, type ClusterFlags, type Output, type Print } from './options.js';
 import { getsGraver, policyImpact, turnsRed, type Impact, type Networks } from './policyImpact.js';
 import { readLive, readRunning } from './readRunning.js';
+import { warn } from './warn.js';
 import { withChain } from './withChain.js';
 
 interface Flags extends ChainFlags, Omit<ClusterFlags, 'namespace'>, Output {
   remove?: boolean;
 }
-
-const warn = (text: string) => remark(`warning: ${oneLine(text)}`);
 
 export function addDiffPolicyCommand(program: Command, print: Print): void {
   const command = program
@@ -43,6 +41,7 @@ export function addDiffPolicyCommand(program: Command, print: Print): void {
       unapproved(before, wanted, now).forEach(warn);
       const running = await readRunning(client, live, warn);
       const after = withApproved(before, wanted, now);
+      if (!flags.remove) warningsOf(manifests, after).forEach(warn);
       const enforcing = { before: networks, after: flags.remove ? networks : changedBy(manifests, networks) };
       const impact = impactOverDay((time) => policyImpact(before, after, quotedAgain(running, time - now), time, enforcing), now, laterMoments(before, after, now, warn));
       return { impact, pods: running.length, refused: refusedChanges(before, wanted) };

@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
-import { afterAll, describe, expect, it } from 'vitest';
+import { afterAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { runEnc } from './testing/runEnc.js';
 import { addTestCommand } from './testCommand.js';
 
@@ -49,6 +49,16 @@ describe('kubectl enc test', () => {
     expect([exitCode, text]).toEqual([1, '1 of 2 would be refused']);
     expect(printed).toMatch(/FAIL +Red +Pod default\/web +geographic-data-sovereignty\/eu-data-stays-in-eu/);
     expect(printed).toMatch(/^Pod default\/web \(.*outside\.yaml\)\n {2}BisoPolicy geographic-data-sovereignty\/eu-data-stays-in-eu\n {4}its node would be in US, outside EU\n {4}GDPR Art\. 44: ".*"\n {4}to cure it, place the workload on EU nodes/m);
+  });
+
+  it('warns of what contradicts a policy among the files, beside a report that programs read', async () => {
+    const written = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+    onTestFinished(() => written.mockRestore());
+    const rule = `{ name: logs, requirement: { expression: '"hostPath" in pod.volumeTypes' }, clause: { text: Logs go to the node. } }`;
+    const logs = file('logs.yaml', `apiVersion: enc.metanode.io/v1alpha1\nkind: BisoPolicy\nmetadata: { name: logs }\nspec: { classifications: [Public], enforcement: pre-scheduling, violationAction: reject_workload, rules: [${rule}] }`);
+    const { exitCode, printed } = await test(inside, logs, '-o', 'json', '--policies', path.join(library, 'pod-security-baseline/policy.yaml'));
+    expect([exitCode, JSON.parse(printed)]).toEqual([0, [expect.anything()]]);
+    expect(written.mock.calls).toEqual([[expect.stringMatching(/^warning: BisoPolicy logs: no pod meets both rule logs and BisoPolicy pod-security-baseline\/host-path-volumes, /)]]);
   });
 
   it('says why an exception changes nothing', async () => {

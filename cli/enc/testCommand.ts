@@ -11,13 +11,14 @@ import { kubeconfigFile } from './config.js';
 import { refusedChanges, unapproved, unsigned, withApproved, withPinned } from './manifests/asTaken.js';
 import { clusterDefaultsOf } from './manifests/clusterDefaults.js';
 import { judge, type Judged } from './manifests/judge.js';
-import { isPolicy, policiesOf } from './manifests/policiesOf.js';
+import { isPolicy, policiesOf, warningsOf } from './manifests/policiesOf.js';
 import { namespacesOf, nodesOf, questionsOf } from './manifests/questionsOf.js';
 import { readManifests, type Manifest } from './manifests/readManifests.js';
 import { relabelled } from './manifests/relabelled.js';
 import { FORMATS, report, type Format } from './manifests/report.js';
 import { chainOptions, clusterOptions, type ClusterFlags, type Print } from './options.js';
 import type { ChainFlags } from './config.js';
+import { warn } from './warn.js';
 import { withChain } from './withChain.js';
 
 interface Flags extends ChainFlags, ClusterFlags {
@@ -44,6 +45,7 @@ export function addTestCommand(program: Command, print: Print): void {
     const chain = flags.policies ? undefined : await inForce(flags, policiesOf(manifests).agreements);
     const wanted = policiesOf([...(flags.policies ? readPolicies(flags.policies) : []), ...manifests], chain?.set);
     const { set, remarks, refused } = taken(chain?.set, wanted, appliedAt(flags));
+    warningsOf(manifests, set).forEach(warn);
     const { namespace, labels } = chain ? await surroundingsOf(manifests, flags) : without(flags);
     const namespaces = relabelled(chain?.set, labels, namespacesOf(manifests));
     const judged = judgeAll(manifests, set, flags, { namespace, labels: namespaces.labels }, chain?.nodes);

@@ -14,19 +14,15 @@ import { exceptionSignatureErrors } from '../../chain/client/exceptionSignatures
 import { hashOfJson } from '../../chain/client/hashOfJson.js';
 import { proposalSignatureErrors } from '../../chain/client/proposalObject.js';
 import { appliedErrors } from '../../policy/appliedErrors.js';
-import { contradictingPolicies } from '../../policy/conflicts.js';
+import { policyWarnings, ruleWarnings } from '../../policy/appliedWarnings.js';
 import { foreignRegions } from '../../policy/contradictions.js';
 import { requiredBy } from '../../policy/court/checkAgreements.js';
-import { emptyNodeSelectors } from '../../policy/emptyNodeSelectors.js';
 import { idleRules } from '../../policy/idleRules.js';
 import { whyNotTaken } from '../../policy/missingApprovals.js';
 import { unknownParameters, validateApplied } from '../../policy/obligationParameters.js';
 import type { PodLike } from '../../policy/pod/podLike.js';
 import { readTemplate } from '../../policy/pod/readTemplate.js';
 import type { AdmissionFacts, PolicySet, Violation } from '../../policy/types.js';
-import { invertedLimits, openedByConditions, overlappingRules, permittingRules, refusingPolicies, shadowingRules, unmeasuredConditions } from '../../policy/overlaps.js';
-import { redundantPolicy } from '../../policy/redundant.js';
-import { unsentNotices } from '../../policy/unsentNotices.js';
 import { guard } from '../../policy/violation.js';
 import { notEnforced, workloadGuards } from '../../policy/workloadGuards.js';
 import type { AdmissionRequest } from '../admission/review.js';
@@ -191,15 +187,8 @@ export const checkStatus: Check = async (request, context) => {
 export const warnOfMeaning: Warn = (request, { client, now }) => {
   const { kind, metadata, spec } = request.object as unknown as Resource;
   const named = { name: metadata.name ?? request.name, uid: '', generation: 0 };
-  if (kind === 'TrafficRule') {
-    const applied = { ...named, spec: spec as TrafficRule['spec'] };
-    const set = client.policySet();
-    return [...unknownParameters(applied.spec), ...unsentNotices(applied.spec), ...shadowingRules(set, applied), ...overlappingRules(set, applied), ...refusingPolicies(set, applied), ...openedByConditions(set, applied), ...invertedLimits(applied), ...unmeasuredConditions(set, applied)];
-  }
-  if (kind === 'BisoPolicy') {
-    const applied = { ...named, spec: spec as BisoPolicy['spec'] };
-    return [...emptyNodeSelectors(applied.spec), ...[contradictingPolicies, redundantPolicy, permittingRules].flatMap((find) => find(client.policySet(), applied))];
-  }
+  if (kind === 'TrafficRule') return ruleWarnings(client.policySet(), { ...named, spec: spec as TrafficRule['spec'] });
+  if (kind === 'BisoPolicy') return policyWarnings(client.policySet(), { ...named, spec: spec as BisoPolicy['spec'] });
   if (kind === 'Proposal') return proposedParameters(spec as Proposal['spec']);
   if (kind === 'Agreement') return [...unmetPolicies(client.policySet(), spec as Agreement['spec']), ...idleRules(spec as Agreement['spec'])];
   if (kind === 'PolicyException') return notYetTaken(client.policySet(), named.name, withDefaults('PolicyException', spec as PolicyException['spec']), now());

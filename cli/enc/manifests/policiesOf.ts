@@ -7,6 +7,7 @@ import { agreementHash } from '../../../chain/client/agreementSignatures.js';
 import { exceptionSignatureErrors } from '../../../chain/client/exceptionSignatures.js';
 import { SUPPORTED_PROTOCOL } from '../../../chain/ledger/protocol/protocol.js';
 import { appliedErrors } from '../../../policy/appliedErrors.js';
+import { policyWarnings, ruleWarnings } from '../../../policy/appliedWarnings.js';
 import { validateApplied } from '../../../policy/obligationParameters.js';
 import { protocolOf, type Named, type PolicySet } from '../../../policy/types.js';
 import { CliError } from '../../bpci/cliError.js';
@@ -46,6 +47,15 @@ function named<K extends PolicyKind>(manifests: readonly Manifest[], kind: K): N
     found.set(name, { name, uid: '', generation: 1, spec: withDefaults(kind, manifest.spec as never) });
   }
   return [...found.values()];
+}
+
+/** What `kubectl apply` would warn of for the policies and rules of the files, once all of `set` is in force. */
+export function warningsOf(manifests: readonly Manifest[], set: PolicySet): string[] {
+  const ours = manifests.filter(isPolicy);
+  return [
+    ...named(ours, 'BisoPolicy').flatMap((one) => policyWarnings(set, one).map((text) => `BisoPolicy ${one.name}: ${text}`)),
+    ...named(ours, 'TrafficRule').flatMap((one) => ruleWarnings(set, one).map((text) => `TrafficRule ${one.name}: ${text}`)),
+  ];
 }
 
 /** A policy that is passed over lets everything through: one of another version, or of a kind that is misspelt. Throws CliError. */
