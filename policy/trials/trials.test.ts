@@ -135,3 +135,8 @@ it('pays for the samples of constants that are never evaluated', () => {
   expect(exampleOf([ofFewValues(text, 'requirement')!], ALL, budget)).toBeInstanceOf(Map);
   expect(1e6 - budget.steps).toBeGreaterThan((20 * 500) / 16);
 });
+
+it('goes through no lists where another member has no value', () => {
+  const expression = ofFewValues(`data.classification == "Public" && ${twenty((i) => `"${i}"`)}.all(a, a in pod.sysctls && a in pod.volumeTypes)`, 'requirement')!;
+  expect(exampleOf([expression], { ...ALL, 'data.classification': [] }, wholeBudget())).toBeNull();
+});

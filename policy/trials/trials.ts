@@ -47,6 +47,8 @@ const stepsToSample = (uses: readonly Use[]) => uses.reduce((sum, { constants })
 /** Ends with undefined when the budget is spent. */
 function* triesOf(demands: readonly Demand[], values: Values, budget: Budget): Generator<Example | undefined> {
   const [paths, usesOf] = [pathsOf(demands), Map.groupBy(demands.flatMap(({ uses }) => uses), ({ path }) => matterOf(path))];
+  // Without this, all values of the other paths would be gone through, and nothing paid.
+  if (paths.some((path) => values[path]?.length === 0)) return;
   const purse = (paths.some((path) => typeAt(path)?.endsWith('[]')) && budget.forLists) || budget;
   if ((budget.steps -= STEPS_A_PATH * paths.length) < 0 || purse.steps < 0) return yield undefined;
   const steps = demands.reduce((sum, demand) => sum + demand.steps(), STEPS_A_TRY + STEPS_A_PATH * (paths.length - 1));
