@@ -6,10 +6,10 @@ import { exceptionHash, signException } from '../../chain/client/exceptionSignat
 import { loadKeyFile } from '../../chain/client/keyFile.js';
 import { timeFault } from '../../policy/exceptionTime.js';
 import { CliError } from '../bpci/cliError.js';
-import { oneLine } from '../../api/oneLine.js';
 import { remark } from '../runProgram.js';
 import { asRead, readObjectFile, writeObjectFile } from './objectFile.js';
 import type { Print } from './options.js';
+import { warn } from './warn.js';
 
 /** The longest that any EncCluster lets the glass be broken for. */
 const LONGEST_GLASS_MS = 12 * HOUR_MS;
@@ -34,7 +34,7 @@ function sign(file: string, { key, output }: { key: string; output?: string }, p
   const pair = loadKeyFile(key);
   const spec = signException(name, withDefaults('PolicyException', exception.spec), pair);
   const fault = timeFault(name, spec, Date.now());
-  if (fault) remark(`warning: ${oneLine(fault.message)}`);
+  if (fault) warn(fault.message);
   if (spec.breakGlass && Date.parse(spec.expiresAt) - Date.now() > LONGEST_GLASS_MS)
     remark(`warning: spec.expiresAt ${spec.expiresAt} is more than 12 hours ahead: the validators refuse this now, and whoever keeps it can break the glass shortly before then`);
   document.setIn(['spec', 'approvals'], document.createNode(spec.approvals));
