@@ -1,9 +1,13 @@
 // What the approvers of a PolicyException sign: everything it says, and its name, without their own signatures.
+import type { FieldError } from './fieldError.js';
 import type { PolicyExceptionSpec } from './index.js';
 
 export const EXCEPTION_SIGNATURE_DOMAIN = 'enc-policy-exception-v1';
 
 /** Plain JSON, to be hashed as canonical JSON. */
-export function exceptionSubject(name: string, { targets, breakGlass, scope, reason, expiresAt }: PolicyExceptionSpec): object {
-  return { name, targets, ...(breakGlass ? { breakGlass } : {}), scope, reason, expiresAt };
+export function exceptionSubject(name: string, { targets, breakGlass, scope, reason, expiresAt, chainId }: PolicyExceptionSpec): object {
+  return { name, targets, ...(breakGlass ? { breakGlass } : {}), scope, reason, expiresAt, ...(chainId === undefined ? {} : { chainId }) };
 }
+
+export const forOtherChain = ({ chainId }: PolicyExceptionSpec, here: string): FieldError[] =>
+  chainId === undefined || chainId === here ? [] : [{ path: 'spec.chainId', value: chainId, message: `is not this chain, ${here}`, cure: 'have the approvers sign for this one' }];

@@ -13,7 +13,7 @@ import type { EvidencePayloads } from './evidenceTypes.js';
 import type { FlowPayloads } from './flowTypes.js';
 import type { InstructionPayloads } from './instructionTypes.js';
 import type { GovernancePayloads } from './governanceTypes.js';
-import type { AgreementSpec, BisoPolicySpec, EncClusterSpec, PolicyExceptionSpec, TrafficRuleSpec } from '../api/index.js';
+import type { AgreementSpec, BisoPolicySpec, EncClusterSpec, ExceptionWithdrawal, PolicyExceptionSpec, TrafficRuleSpec } from '../api/index.js';
 
 export type Role = 'operator' | 'webhook' | 'node-operator' | 'party' | 'validator' | 'identity';
 
@@ -64,6 +64,8 @@ export interface Payloads extends FlowPayloads, EconomyPayloads, EvidencePayload
   'rule.remove': { name: string; uid: string };
   'exception.put': { name: string; uid: string; generation: number; spec: PolicyExceptionSpec };
   'exception.remove': { name: string; uid: string };
+  /** By anybody with an account: the approver signs for itself. */
+  'exception.withdraw': { name: string } & ExceptionWithdrawal;
   'workload.put': WorkloadRegistration;
   'workload.transition': { namespace: string; name: string; uid: string; to: WorkloadState; reason: string };
   'workload.remove': { namespace: string; name: string; uid: string };

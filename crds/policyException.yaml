@@ -135,6 +135,11 @@ spec:
                   description: First moment at which it does nothing any more, RFC 3339; at most 366 days ahead when it is applied, of a break-glass as many minutes as its EncCluster allows.
                   type: string
                   format: date-time
+                chainId:
+                  description: The only chain on which it comes into force, as its genesis names it. Without it, any whose policies name these approvers.
+                  type: string
+                  minLength: 1
+                  maxLength: 128
                 approvals:
                   description: Signatures of approvers that each target, or the EncCluster, names (kubectl enc exception sign).
                   type: array
@@ -149,6 +154,19 @@ spec:
                     properties:
                       publicKey: { type: string, maxLength: 64, pattern: '^[0-9a-f]{64}$', description: 'Ed25519 public key, 32 bytes lower-case hex.' }
                       signature: { type: string, maxLength: 128, pattern: '^[0-9a-f]{128}$', description: 'Ed25519 signature over the exception without its approvals, hex.' }
+                withdrawals:
+                  description: Approvers who take back all that they have signed under this name, for good (kubectl enc exception withdraw). Approvals do not cover this list.
+                  type: array
+                  maxItems: 16
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys: [publicKey]
+                  items:
+                    title: ExceptionWithdrawal
+                    type: object
+                    required: [publicKey, signature]
+                    properties:
+                      publicKey: { type: string, maxLength: 64, pattern: '^[0-9a-f]{64}$', description: 'Ed25519 public key, 32 bytes lower-case hex.' }
+                      signature: { type: string, maxLength: 128, pattern: '^[0-9a-f]{128}$', description: "Ed25519 signature over the chain's id and the exception's name, hex." }
             status:
               type: object
               default: { observedGeneration: 0 } # Helm and Flux take an object without one for ready.

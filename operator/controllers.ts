@@ -131,7 +131,7 @@ export function createControllers(parts: Parts) {
   const encClusters = resource(informers.encClusters, encClusterKind({ client, policies, validators, stillRuns, namespaces: allNamespaces }), WORKERS.resource);
   const agreementReceipts = new LatestReceipts(['Agreement']);
   const agreements = resource(informers.agreements, agreementKind({ client, policies, now: parts.now }, agreementReceipts), WORKERS.resource);
-  const policySources = { policies, now: parts.now, policySet: () => client.policySet() };
+  const policySources = { chainId: client.chainId, policies, now: parts.now, policySet: () => client.policySet() };
   const rulesAndPolicies = () => [...informers.bisoPolicies.list(), ...informers.trafficRules.list()];
   const bisoPolicies = resource(informers.bisoPolicies, policyObjectKind<BisoPolicy>('BisoPolicy', policySources, rulesAndPolicies), WORKERS.resource);
   const trafficRules = resource(informers.trafficRules, policyObjectKind<TrafficRule>('TrafficRule', policySources, rulesAndPolicies), WORKERS.resource);

@@ -30,7 +30,13 @@ export function missingApprovals(set: PolicySet, spec: PolicyExceptionSpec, so =
   });
 }
 
-/** The same, after what is wrong with its end if it is applied at `time`. */
+/** What is left of an exception without the approvals of these keys; undefined when that counts for none of its targets. */
+export function leftWithout(set: PolicySet, spec: PolicyExceptionSpec, withdrawn: readonly { publicKey: string }[]): PolicyExceptionSpec | undefined {
+  const left = { ...spec, approvals: spec.approvals.filter((given) => !withdrawn.some(({ publicKey }) => publicKey === given.publicKey)) };
+  return missingApprovals(set, left).length < Math.max(1, spec.targets.length) ? left : undefined;
+}
+
+/** The same as missingApprovals, after what is wrong with its end if it is applied at `time`. */
 export function whyNotTaken(set: PolicySet, { name, spec }: { name: string; spec: PolicyExceptionSpec }, time: number): string[] {
   const cluster = set.clusters.find((one) => one.name === spec.breakGlass?.cluster);
   const fault = timeFault(name, spec, time, cluster?.spec.breakGlass?.maxMinutes);

@@ -7,6 +7,7 @@ import type { PolicyExceptionSpec, TrafficRuleSpec } from '../api/index.js';
 import { API_VERSION, FINALIZER, LABELS, RUNTIME_LABELS } from '../api/labels.js';
 import { ChainError } from '../chain/client/chainError.js';
 import { signException } from '../chain/client/exceptionSignatures.js';
+import { signWithdrawal } from '../chain/client/withdrawals.js';
 import { generateEd25519 } from '../crypto/ed25519.js';
 import type { PolicySet } from '../policy/types.js';
 import { kubectlFor, must, type KubectlResult } from '../e2e/stack/kubectl.js';
@@ -269,6 +270,15 @@ describe('an emergency', () => {
     await must(kubectl, ['delete', 'policyexception', 'fire']);
     expectRefused(await kubectl(['create', '-f', '-'], object({ ...glass().spec, reason: 'Another reason than was signed.' })), 'spec.approvals[0].signature');
     expect((await kubectl(['create', '-f', '-'], object({ scope: { namespaces: [] } }))).stderr).toMatch(/spec\.scope\.namespaces/);
+  });
+
+  it('is not brought over from another network, and nobody withdraws in an approver’s name', async () => {
+    open(glass({}, []));
+    const create = (spec: object) => kubectl(['create', '-f', '-'], JSON.stringify({ apiVersion: API_VERSION, kind: 'PolicyException', metadata: { name: 'fire' }, spec }));
+    const { chainId: _chainId, ...stripped } = glass({ chainId: 'staging' }).spec;
+    expectRefused(await create(glass({ chainId: 'staging' }).spec), 'spec.chainId');
+    expectRefused(await create(stripped), 'spec.approvals[0].signature');
+    expectRefused(await create({ ...glass({}, []).spec, withdrawals: [signWithdrawal('staging', 'fire', keys[0]!)] }), 'spec.withdrawals[0].signature');
   });
 
   it('does not change who may: a registered EncCluster keeps its approvers', async () => {

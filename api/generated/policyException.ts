@@ -28,12 +28,16 @@ export interface PolicyExceptionSpec {
   reason: string;
   /** First moment at which it does nothing any more, RFC 3339; at most 366 days ahead when it is applied, of a break-glass as many minutes as its EncCluster allows. */
   expiresAt: string;
+  /** The only chain on which it comes into force, as its genesis names it. Without it, any whose policies name these approvers. */
+  chainId?: string;
   /**
    * Signatures of approvers that each target, or the EncCluster, names (kubectl enc exception sign).
    *
    * @default []
    */
   approvals: ExceptionApprovalSignature[];
+  /** Approvers who take back all that they have signed under this name, for good (kubectl enc exception withdraw). Approvals do not cover this list. */
+  withdrawals?: ExceptionWithdrawal[];
 }
 
 export interface PolicyExceptionStatus {
@@ -76,5 +80,12 @@ export interface ExceptionApprovalSignature {
   /** Ed25519 public key, 32 bytes lower-case hex. */
   publicKey: string;
   /** Ed25519 signature over the exception without its approvals, hex. */
+  signature: string;
+}
+
+export interface ExceptionWithdrawal {
+  /** Ed25519 public key, 32 bytes lower-case hex. */
+  publicKey: string;
+  /** Ed25519 signature over the chain's id and the exception's name, hex. */
   signature: string;
 }

@@ -332,6 +332,16 @@ const ExceptionApprovalSignature: SpecSchema = {
   additionalProperties: false,
 };
 
+const ExceptionWithdrawal: SpecSchema = {
+  type: 'object',
+  required: ['publicKey', 'signature'],
+  properties: {
+    publicKey: { type: 'string', maxLength: 64, pattern: '^[0-9a-f]{64}$' },
+    signature: { type: 'string', maxLength: 128, pattern: '^[0-9a-f]{128}$' },
+  },
+  additionalProperties: false,
+};
+
 const ProtocolVersion: SpecSchema = {
   type: 'object',
   required: ['version', 'height'],
@@ -687,7 +697,9 @@ export const specSchemas: Readonly<Record<Kind, SpecSchema>> = {
       scope: ExceptionScope,
       reason: { type: 'string', minLength: 10, maxLength: 1024 },
       expiresAt: { type: 'string', format: 'date-time' },
+      chainId: { type: 'string', minLength: 1, maxLength: 128 },
       approvals: { type: 'array', default: [], maxItems: 16, items: ExceptionApprovalSignature },
+      withdrawals: { type: 'array', maxItems: 16, items: ExceptionWithdrawal },
     },
     additionalProperties: false,
   },

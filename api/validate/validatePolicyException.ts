@@ -12,13 +12,15 @@ const RULES_CURE = 'name the rules of a BisoPolicy one by one; a TrafficRule has
 export function validatePolicyException(object: PolicyException): FieldError[] {
   const shape = schemaErrors('PolicyException', object);
   if (shape.length > 0) return shape;
-  const { targets, breakGlass, scope, approvals } = withDefaults('PolicyException', object.spec);
+  const { targets, breakGlass, scope, approvals, withdrawals = [] } = withDefaults('PolicyException', object.spec);
   return [
     ...((breakGlass !== undefined) === (targets.length === 0)
       ? []
       : [{ path: 'spec.targets', value: targets, message: breakGlass ? 'does not go with breakGlass' : 'is empty', cure: TARGETS_CURE }]),
     ...selectorErrors('spec.scope.podSelector', scope.podSelector),
     ...duplicateErrors('spec.approvals', approvals, 'publicKey', 'let each approver sign once'),
+    ...approvals.flatMap(({ publicKey }, index) =>
+      withdrawals.some((one) => one.publicKey === publicKey) ? [{ path: `spec.approvals[${index}].publicKey`, value: publicKey, message: 'is in spec.withdrawals too', cure: 'leave this approval out' }] : []),
     ...targets.flatMap(({ kind, rules = [] }, index) =>
       (kind === 'BisoPolicy') === rules.length > 0
         ? []

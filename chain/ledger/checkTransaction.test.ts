@@ -9,7 +9,7 @@ import { LedgerError } from './ledgerError.js';
 import { knownIn } from './seen/seenTransactions.js';
 import { selectTransactions } from './selectTransactions.js';
 import { ReadyChain } from './testing/readyChain.js';
-import { agreementDeploy, agreementSpec, nodeCommit, nodeReport, samplePayloads } from './testing/samplePayloads.js';
+import { agreementDeploy, agreementSpec, exceptionPut, nodeCommit, nodeReport, samplePayloads } from './testing/samplePayloads.js';
 import { keyOf, testGenesis } from './testing/testGenesis.js';
 import { LEDGER_ACTOR } from './systemEvent.js';
 import { encodeTransaction, MAX_TRANSACTION_BYTES } from './transaction.js';
@@ -119,6 +119,9 @@ describe('a transaction of a form that protocol version 2 brought', () => {
     ['an invalid block that was proposed', () => chain.sign('operator', 'evidence.proposal', samplePayloads['evidence.proposal']())],
     ['an agreement on the text of its policies', () => chain.sign('operator', 'agreement.deploy', agreementDeploy('other', { spec: agreementSpec({ terms: { ...agreementSpec().terms, policyHashes: {} } }) }))],
     ['an agreement for one chain', () => chain.sign('operator', 'agreement.deploy', agreementDeploy('other', { spec: agreementSpec({ terms: { ...agreementSpec().terms, chainId: 'a' } }) }))],
+    ['an exception for one chain', () => chain.sign('operator', 'exception.put', exceptionPut('legacy', { chainId: 'a' }))],
+    ['an exception that lists withdrawals', () => chain.sign('operator', 'exception.put', exceptionPut('legacy', { withdrawals: [] }))],
+    ['the withdrawal of an approval', () => chain.sign('bank', 'exception.withdraw', samplePayloads['exception.withdraw']())],
     ["a case with an archive's copy", () => chain.sign('bank', 'case.open', { ...samplePayloads['case.open'](), evidence: [archived] })],
     ["an archive's copy as evidence", () => chain.sign('bank', 'case.evidence', { ...samplePayloads['case.evidence'](), evidence: archived })],
     ['the name of a tenant', () => chain.sign('operator', 'tenant.assign', samplePayloads['tenant.assign']())],

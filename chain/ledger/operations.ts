@@ -21,6 +21,7 @@ import { nodeRemovalOperations } from './nodes/nodeRemoval.js';
 import type { OperationKind, OperationTable } from './operation.js';
 import { placementOperations } from './placement/placementOperations.js';
 import { policySetOperations } from './policySet/policySetOperations.js';
+import { withdrawalOperations } from './policySet/withdrawals.js';
 import { reconcileOperations } from './reconcile/reconcileOperations.js';
 import { validatorOperations } from './validators/validatorOperations.js';
 import { rewardOperations } from './rewards/rewardOperations.js';
@@ -29,6 +30,7 @@ import { workloadOperations } from './workloads/workloadOperations.js';
 
 const operations: OperationTable = {
   ...policySetOperations,
+  ...withdrawalOperations,
   ...agreementOperations,
   ...workloadOperations,
   ...nodeOperations,

@@ -84,6 +84,7 @@ export const payloadShapes: { [T in TransactionType]: Shape<Payloads[T]> } = {
   'rule.remove': removal,
   'exception.put': shapeOf<Payloads['exception.put']>()({ ...named, generation, spec: specShape('PolicyException') }),
   'exception.remove': removal,
+  'exception.withdraw': shapeOf<Payloads['exception.withdraw']>()({ name: objectName, publicKey: hex(32), signature: hex(64) }),
   'workload.put': registration,
   'workload.transition': shapeOf<Payloads['workload.transition']>()({
     namespace: namespaceName,

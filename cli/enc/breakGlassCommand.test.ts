@@ -16,12 +16,12 @@ const asked = ['--cluster', 'eu-cluster', '-n', 'payments', '--minutes', '60', '
 
 describe('kubectl enc break-glass', () => {
   it('writes an exception that its approvers can sign as any other', async () => {
-    const { text, exitCode } = await run(...asked, '--workload', 'shop');
+    const { text, exitCode } = await run(...asked, '--workload', 'shop', '--chain-id', 'production');
     expect(exitCode).toBe(0);
     expect(parse(text)).toMatchObject({
       kind: 'PolicyException',
       metadata: { name: 'break-glass-20261125t030000' },
-      spec: { breakGlass: { cluster: 'eu-cluster' }, targets: [], scope: { namespaces: ['payments'], workloads: ['shop'] }, expiresAt: '2026-11-25T04:00:00.000Z' },
+      spec: { breakGlass: { cluster: 'eu-cluster' }, targets: [], scope: { namespaces: ['payments'], workloads: ['shop'] }, expiresAt: '2026-11-25T04:00:00.000Z', chainId: 'production' },
     });
     const folder = temporaryFolder({ 'glass.yaml': text });
     const pair = generateEd25519();

@@ -17,6 +17,7 @@ interface Flags {
   minutes: number;
   reason: string;
   name?: string;
+  chainId?: string;
 }
 
 function minutes(text: string): number {
@@ -39,11 +40,12 @@ export function addBreakGlassCommand(program: Command, print: Print, now: () => 
     .requiredOption('--minutes <count>', 'it ends so long from now; signing and applying are included', minutes)
     .requiredOption('--reason <text>', 'why, in words that an auditor understands')
     .option('--name <name>', 'name of the PolicyException (default: break-glass-<time>)', objectName)
+    .option('--chain-id <id>', 'the only network on which it counts, as its genesis names it')
     .action((flags: Flags) => print(yamlText(new Document(breakGlass(flags, now())))));
 }
 
 /** Throws CliError naming the field. */
-function breakGlass({ cluster, namespace, workload, reason, name, ...flags }: Flags, now: number): PolicyException {
+function breakGlass({ cluster, namespace, workload, reason, name, chainId, ...flags }: Flags, now: number): PolicyException {
   const stamp = new Date(now).toISOString().replace(/\..*$/, '').replaceAll(/[-:]/g, '').toLowerCase();
   const exception: PolicyException = {
     apiVersion: API_VERSION,
@@ -55,6 +57,7 @@ function breakGlass({ cluster, namespace, workload, reason, name, ...flags }: Fl
       scope: { namespaces: namespace, ...(workload ? { workloads: workload } : {}) },
       reason,
       expiresAt: new Date(now + flags.minutes * 60_000).toISOString(),
+      ...(chainId === undefined ? {} : { chainId }),
       approvals: [],
     },
   };

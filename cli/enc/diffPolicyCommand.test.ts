@@ -160,6 +160,15 @@ it('keeps the exception in force whose edit lacks approvals, and says so', async
   expect(await diff(edit, '--remove')).toMatchObject({ exitCode: 1 });
 });
 
+it('tells which pods an approver\'s withdrawal would turn Red', async () => {
+  const [policy, publicKey] = [notInProd('terminate_connection'), 'a'.repeat(64)];
+  const signed = { publicKey, signature: 'b'.repeat(128) };
+  const exception = anException('pass', { targets: [{ kind: 'BisoPolicy', name: 'prod', rules: ['rule'] }], approvals: [signed] });
+  world.set = aPolicySet({ policies: [{ ...policy, spec: { ...policy.spec, exceptionApproval: { required: 1, approvers: [{ name: 'dpo', publicKey }] } } }], exceptions: [exception] });
+  expect(await diff(manifest('PolicyException', { ...exception, spec: { ...exception.spec, approvals: [], withdrawals: [signed] } }))).toMatchObject({ exitCode: 1 });
+  expect(world.warnings).toEqual([expect.not.stringContaining('stays')]);
+});
+
 it('says why a policy that is to allow more changes nothing', async () => {
   const more = aPolicy('more', { ...euOnly.spec, rules: [{ ...euOnly.spec.rules[0]!, requirement: { regions: ['EU', 'US'] } }] });
   const file = path.join(temporaryFolder({ 'more.json': JSON.stringify(manifest('BisoPolicy', more)) }), 'more.json');

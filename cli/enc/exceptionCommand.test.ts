@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect, describe, it, vi } from 'vitest';
 import { parse, stringify } from 'yaml';
@@ -5,6 +6,8 @@ import type { PolicyException } from '../../api/index.js';
 import { sample } from '../../api/testing/samples.js';
 import { exceptionSignatureErrors } from '../../chain/client/exceptionSignatures.js';
 import { writeKeyFile } from '../../chain/client/keyFile.js';
+import { withdrawalErrors } from '../../chain/client/withdrawals.js';
+import { testGenesis } from '../../chain/ledger/testing/testGenesis.js';
 import { generateEd25519 } from '../../crypto/ed25519.js';
 import { addExceptionCommand } from './exceptionCommand.js';
 import { runEnc } from './testing/runEnc.js';
@@ -16,7 +19,7 @@ vi.mock('../runProgram.js', () => ({ remark: (text: string) => warnings.push(tex
 const sign = (...flags: string[]) => runEnc(addExceptionCommand, ['exception', 'sign', ...flags]);
 function prepared() {
   const exception = sample('PolicyException');
-  const folder = temporaryFolder({ 'exception.yaml': `# kept comment\n${stringify(exception)}`, 'rule.yaml': stringify(sample('TrafficRule')), 'bad.yaml': stringify({ ...exception, spec: { ...exception.spec, reason: 'so' } }), 'half.yaml': 'a: [' });
+  const folder = temporaryFolder({ 'exception.yaml': `# kept comment\n${stringify(exception)}`, 'rule.yaml': stringify(sample('TrafficRule')), 'bad.yaml': stringify({ ...exception, spec: { ...exception.spec, reason: 'so' } }), 'half.yaml': 'a: [', 'genesis.json': JSON.stringify(testGenesis()) });
   const keys = ['dpo', 'ciso'].map((name) => {
     const pair = generateEd25519();
     writeKeyFile(path.join(folder, name), pair);
@@ -72,5 +75,26 @@ describe('kubectl enc exception sign', () => {
   ])('refuses %s with exit code 2', async (_name, file, says) => {
     const { at } = prepared();
     expect(await sign(at(file), '--key', at('dpo'))).toMatchObject({ exitCode: 2, text: expect.stringMatching(says) as string });
+  });
+});
+
+describe('kubectl enc exception withdraw', () => {
+  const withdraw = (at: (name: string) => string, file: string, key: string) => runEnc(addExceptionCommand, ['exception', 'withdraw', at(file), '--key', at(key), '--genesis', at('genesis.json'), '-o', at(file)]);
+
+  it('puts the withdrawal in the place of the approval, once, and leaves the others good', async () => {
+    const { at, keys } = prepared();
+    for (const key of ['dpo', 'ciso']) await sign(at('exception.yaml'), '--key', at(key), '-o', at('exception.yaml'));
+    warnings.length = 0;
+    for (let times = 0; times < 2; times++) expect((await withdraw(at, 'exception.yaml', 'dpo')).text).toMatch(/on chain enc-test\n.*it counts once that is applied/);
+    const { metadata, spec } = parse(readFileSync(at('exception.yaml'), 'utf8')) as PolicyException;
+    expect(spec).toMatchObject({ approvals: [{ publicKey: keys[1]!.publicKey }], withdrawals: [{ publicKey: keys[0]!.publicKey }] });
+    expect([...exceptionSignatureErrors(metadata.name, spec), ...withdrawalErrors('enc-test', metadata.name, spec), ...warnings]).toEqual([]);
+    expect(await sign(at('exception.yaml'), '--key', at('dpo'))).toMatchObject({ exitCode: 2, text: expect.stringContaining('sign an exception of another name') as string });
+  });
+
+  it('warns of a key that has not signed the file', async () => {
+    warnings.length = 0;
+    expect(await withdraw(prepared().at, 'exception.yaml', 'dpo')).toMatchObject({ exitCode: 0 });
+    expect(warnings).toEqual([expect.stringContaining('has no approval of this key')]);
   });
 });

@@ -4,7 +4,9 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { createChainClient } from '../../chain/client/chainClient.js';
-import { clusterPut, workloadPut } from '../../chain/ledger/testing/samplePayloads.js';
+import { writeKeyFile } from '../../chain/client/keyFile.js';
+import { clusterPut, exceptionApproval, exceptionPut, policyPut, workloadPut } from '../../chain/ledger/testing/samplePayloads.js';
+import { keyOf } from '../../chain/ledger/testing/testGenesis.js';
 import { freePorts } from '../../chain/node/testing/freePorts.js';
 import { SUPPORTED_PROTOCOL } from '../../chain/ledger/protocol/protocol.js';
 import { BPCI, DIST, ProcessSet, until } from '../../chain/node/testing/processSet.js';
@@ -66,6 +68,25 @@ describe('unregister', () => {
     expect(enc('unregister', 'workload/c..d', '-n', 'kube-system', '--key', key('webhook'))).toMatchObject(failed(1, 'NotPermitted'));
     for (const words of [['workload/c..d', '-n', 'kube-system'], ['enccluster/a..b']]) expect(unregister(...words)).toMatchObject({ code: 0, stdout: expect.stringMatching(/^Removed/) as string });
     expect(unregister('enccluster/a..b')).toMatchObject(failed(1, 'the chain has no EncCluster a..b'));
+  });
+});
+
+describe('an approver without an account', () => {
+  it('ends an exception past the cluster, by any account that sends its withdrawal', async () => {
+    const client = createChainClient({ endpoints: endpoints().split(','), genesis: set.genesis, key: set.key('operator') });
+    await client.start();
+    const exception = exceptionPut('legacy', { expiresAt: new Date(Date.now() + 3_600_000).toISOString() });
+    const put = async () => (await (await client.submit('exception.put', exception)).finalised(30_000)).code;
+    await (await client.submit('policy.put', policyPut(undefined, { spec: { ...policyPut().spec, exceptionApproval } }))).finalised(30_000);
+    expect(await put()).toBe('Registered');
+    const approver = path.join(set.directory, 'approver.key');
+    writeKeyFile(approver, keyOf('bank'));
+    const withdraw = (given: string, signer = approver) => enc('exception', 'withdraw', given, '--key', signer, '--sender', key('webhook'));
+    expect(withdraw('legacy', key('operator'))).toMatchObject({ code: 1, stderr: expect.stringContaining('NotApprover') as string });
+    expect(withdraw('legacy.yaml')).toMatchObject({ code: 2, stderr: expect.stringContaining('there is no such file') as string });
+    expect(withdraw('legacy')).toMatchObject({ code: 0, stdout: expect.stringMatching(/^ApprovalWithdrawn: .* it has ended\nreceipt /) as string });
+    expect(await put()).toBe('Withdrawn');
+    await client.stop();
   });
 });
 

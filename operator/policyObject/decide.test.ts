@@ -157,6 +157,8 @@ describe('an exception that was refused', () => {
     ['as too long can be deleted', shown('TooLong', 5_000, 2, { deleting: true }), ['exception.remove']],
     ['as past is not sent again', shown('Expired', 0), []],
     ['as a late transaction is', shown('Expired', 5_000), ['exception.put']],
+    ['for an approval that was withdrawn is not, though the rest of it is in force', { ...shown('Withdrawn', 5_000, 2, { onLedger: ['u', 2] }), hash: 'other' }, []],
+    ['and is deleted has its withdrawals sent first', { ...shown('NotApproved', 5_000, 2, { deleting: true }), withdrawals: [{ publicKey: 'aa', signature: 'bb' }] }, ['exception.withdraw', 'exception.remove']],
     ['for its approvals is', shown('NotApproved', 5_000), ['exception.put']],
   ])('%s', (_, one, sent) => expect(plan(one).steps.flatMap((step) => (step.do === 'transaction' ? [step.type] : []))).toEqual(sent));
 

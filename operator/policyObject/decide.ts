@@ -9,7 +9,7 @@ import type { SeenPolicyObject } from './gather.js';
 
 const AWAITED_EVERY_MS = 250;
 
-function transactions({ object, member, yields }: SeenPolicyObject): Pick<Registration, 'put' | 'remove'> {
+function transactions({ object, member, yields, withdrawals = [] }: SeenPolicyObject): Pick<Registration, 'put' | 'remove'> {
   const { name, uid = '' } = object.metadata;
   const version = { name, uid, generation: ledgerGeneration(object.metadata) };
   switch (object.kind) {
@@ -20,7 +20,9 @@ function transactions({ object, member, yields }: SeenPolicyObject): Pick<Regist
     case 'PolicyException': {
       // Also that of an object which went while no operator ran, and whose approvals nobody has any more to take its place.
       const uids = new Set([member && !yields ? member.uid : uid, uid]);
-      return { put: transaction('exception.put', { ...version, spec: object.spec }), remove: [...uids].map((one) => transaction('exception.remove', { name, uid: one })) };
+      // First, and also for one that is deleted at once: they count whatever becomes of the object.
+      const withdraw = withdrawals.map((one) => transaction('exception.withdraw', { name, ...one }));
+      return { put: [...withdraw, transaction('exception.put', { ...version, spec: object.spec })], remove: [...withdraw, ...[...uids].map((one) => transaction('exception.remove', { name, uid: one }))] };
     }
   }
 }
@@ -34,7 +36,10 @@ function onLedgerOf({ object, hash, member, isOfVote, yields, refused }: SeenPol
 }
 
 /** An exception that was too long would be taken by itself once little of it is left: a glass would break hours after the emergency. */
-const lastingOf = ({ object, member, leftMs = 1, policyHeight }: SeenPolicyObject) => (isInSync(object, member) ? undefined : lastingRefusal(object, (code) => code === 'TooLong' || (code === 'Expired' && leftMs <= 0), policyHeight));
+function lastingOf({ object, hash, member, leftMs = 1, policyHeight }: SeenPolicyObject): SeenPolicyObject['refused'] {
+  if (isInSync(object, member) && member?.hash === hash) return undefined;
+  return lastingRefusal(object, (code) => code === 'TooLong' || code === 'Withdrawn' || (code === 'Expired' && leftMs <= 0), policyHeight);
+}
 
 function refusedOf(seen: SeenPolicyObject): SeenPolicyObject['refused'] {
   const { object: { kind, metadata }, hash, member, yields, policyHeight, refused } = seen;

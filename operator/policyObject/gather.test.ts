@@ -1,10 +1,20 @@
 import { expect, it } from 'vitest';
 import { sample } from '../../api/testing/samples.js';
+import { exceptionWithdraw } from '../../chain/ledger/testing/samplePayloads.js';
 import { aPolicySet } from '../../policy/testing/builders.js';
 import type { PolicySetReader } from '../ledger/policySetReader.js';
 import { gather } from './gather.js';
 
 it.each([true, false])('takes what the ledger has under another uid for the work of a vote only where it is (%s)', async (isOfVote) => {
   const policies = { member: async () => ({ member: { uid: 'other' }, policyHeight: 7 }), isGoverned: async () => isOfVote } as unknown as PolicySetReader;
-  expect(await gather({ policies, now: () => 0, policySet: aPolicySet }, sample('BisoPolicy'), () => undefined)).toMatchObject({ isOfVote });
+  expect(await gather({ chainId: 'enc-test', policies, now: () => 0, policySet: aPolicySet }, sample('BisoPolicy'), () => undefined)).toMatchObject({ isOfVote });
+});
+
+it.each([[2, 'enc-test', 1], [2, 'staging', 0], [1, 'enc-test', 0]])('carries only withdrawals that the ledger takes: by version %i and signed for %s, %i', async (protocol, signedFor, carried) => {
+  const policies = { member: async () => ({ member: undefined, policyHeight: 7 }) } as unknown as PolicySetReader;
+  const exception = sample('PolicyException');
+  const { name: _name, ...withdrawal } = exceptionWithdraw(exception.metadata.name, 'bank', signedFor);
+  exception.spec.withdrawals = [withdrawal];
+  const { withdrawals } = await gather({ chainId: 'enc-test', policies, now: () => 0, policySet: () => aPolicySet({ protocol }) }, exception, () => undefined);
+  expect(withdrawals).toHaveLength(carried);
 });

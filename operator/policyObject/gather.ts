@@ -1,9 +1,10 @@
 // What is on the ledger about a BisoPolicy, TrafficRule or PolicyException.
-import type { BisoPolicy, PolicyException, TrafficRule } from '../../api/index.js';
+import type { BisoPolicy, ExceptionWithdrawal, PolicyException, TrafficRule } from '../../api/index.js';
 import { hashOfJson } from '../../chain/client/hashOfJson.js';
+import { isWithdrawal } from '../../chain/client/withdrawals.js';
 import type { PolicySetMember } from '../../chain/types.js';
 import { missingApprovals } from '../../policy/missingApprovals.js';
-import type { PolicySet } from '../../policy/types.js';
+import { protocolOf, type PolicySet } from '../../policy/types.js';
 import type { PolicySetReader } from '../ledger/policySetReader.js';
 import type { Refused } from '../ledger/refusalMemory.js';
 
@@ -30,28 +31,32 @@ export interface SeenPolicyObject<R extends PolicyObject = PolicyObject> {
   memberLeftMs?: number;
   /** Of a PolicyException: for which targets it does nothing as they are now, and why. */
   unapproved?: string[];
+  /** Of a PolicyException: those that the ledger takes. Any other would keep it from being deleted. */
+  withdrawals?: ExceptionWithdrawal[];
 }
 
 export interface PolicyObjectSources {
+  chainId: string;
   policies: PolicySetReader;
   /** What time it is for the validators, ms since the epoch. */
   now: () => number;
   policySet: () => PolicySet;
 }
 
-function ofException({ metadata, spec }: PolicyException, set: PolicySet, now: number): Pick<SeenPolicyObject, 'leftMs' | 'memberLeftMs' | 'unapproved'> {
+function ofException({ metadata, spec }: PolicyException, set: PolicySet, now: number, chainId: string): Pick<SeenPolicyObject, 'leftMs' | 'memberLeftMs' | 'unapproved' | 'withdrawals'> {
   const held = set.exceptions?.find(({ name }) => name === metadata.name);
-  return { leftMs: Date.parse(spec.expiresAt) - now, ...(held ? { memberLeftMs: Date.parse(held.spec.expiresAt) - now } : {}), unapproved: missingApprovals(set, spec, 'this exception does nothing there') };
+  const withdrawals = (spec.withdrawals ?? []).filter((one) => protocolOf(set) >= 2 && isWithdrawal(chainId, metadata.name, one));
+  return { withdrawals, leftMs: Date.parse(spec.expiresAt) - now, ...(held ? { memberLeftMs: Date.parse(held.spec.expiresAt) - now } : {}), unapproved: missingApprovals(set, spec, 'this exception does nothing there') };
 }
 
 export async function gather<R extends PolicyObject>(
-  { policies, now, policySet }: PolicyObjectSources,
+  { chainId, policies, now, policySet }: PolicyObjectSources,
   object: R,
   refused: (policyHeight: number) => Refused | undefined,
   minHeight?: number,
 ): Promise<SeenPolicyObject<R>> {
   const { member, policyHeight } = await policies.member(object.kind, object.metadata.name, minHeight);
-  const left = object.kind === 'PolicyException' ? ofException(object, policySet(), now()) : {};
+  const left = object.kind === 'PolicyException' ? ofException(object, policySet(), now(), chainId) : {};
   const isOfVote = member !== undefined && member.uid !== object.metadata.uid && (await policies.isGoverned(member));
   return { object, hash: hashOfJson(object.spec), member, isOfVote, policyHeight, refused: refused(policyHeight), ...left };
 }

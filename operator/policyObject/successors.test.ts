@@ -19,7 +19,7 @@ function objectOf(what: What, name: string, more: object = {}): PolicyObject {
 function start(deleted: What = 'BisoPolicy', applied = deleted) {
   const [old, next] = [objectOf(deleted, 'old', { deletionTimestamp: 'now' }), objectOf(applied, 'new')];
   const policies = { member: async () => ({ member: { uid: 'old', generation: 1 }, policyHeight: 7 }) } as unknown as PolicySetReader;
-  const reconciled = policyObjectKind(old.kind, { policies, now: () => 0, policySet: aPolicySet }, () => [old, next]);
+  const reconciled = policyObjectKind(old.kind, { chainId: 'enc-test', policies, now: () => 0, policySet: aPolicySet }, () => [old, next]);
   const planned = async () => reconciled.plan(await reconciled.gather(old, () => undefined));
   return { next, planned, isRemoved: async () => (await planned()).steps.length > 0 };
 }

@@ -18,7 +18,7 @@ export interface Registration {
   /** What the ledger has is past its date. */
   hasEnded?: boolean;
   refused: Refused | undefined;
-  put: TransactionStep;
+  put: TransactionStep | TransactionStep[];
   remove: TransactionStep | TransactionStep[];
 }
 
@@ -35,7 +35,7 @@ export function planRegistration({ object, onLedger, refused, put, remove }: Reg
   const hold: Step[] = hasFinalizer(object) ? [] : [{ do: 'addFinalizer' }];
   if (isInSync(object, onLedger)) return { steps: hold, why: 'the ledger has this generation' };
   if (refused) return { steps: hold, why: `the ledger refuses this generation: ${refused.code}`, againMs: REFUSAL_STANDS_MS };
-  return { steps: [...hold, put], why: 'the ledger does not have this generation' };
+  return { steps: [...hold, ...[put].flat()], why: 'the ledger does not have this generation' };
 }
 
 /** What follows a refusal's reason where an older generation is in force begins so. */

@@ -33,7 +33,7 @@ function stand(otherwise: Partial<ResourceKind<BisoPolicy, SeenPolicyObject<Biso
   const patch = async (_path: string, _type: string, { status }: Partial<BisoPolicy>) => Object.assign(object, { status: { ...object.status, ...status } });
   const hands = { api: { patch }, chain: { send } } as unknown as Hands;
   const informer = { get: () => object } as unknown as Informer<BisoPolicy>;
-  const kind = { ...policyObjectKind<BisoPolicy>('BisoPolicy', { policies, now: () => 0, policySet: aPolicySet }, () => []), ...otherwise };
+  const kind = { ...policyObjectKind<BisoPolicy>('BisoPolicy', { chainId: 'enc-test', policies, now: () => 0, policySet: aPolicySet }, () => []), ...otherwise };
   const [reports, events]: [Report[], EventInput[]] = [[], []];
   const journal = journalTelling((report) => (reports.push(report), send('reconcile.report')));
   const reconciler = new ResourceReconciler(kind, informer, { ...hands, journal }, new RefusalMemory(REFUSAL_STANDS_MS), { record: async (_: object, event: EventInput) => events.push(event) } as unknown as EventRecorder);

@@ -350,6 +350,8 @@ describe('warnOfMeaning', () => {
     const warnings = (name: string) => String(warnOfMeaning(resourceRequest('PolicyException', { ...spec, approvals: [] }, { name }), { ...context, client }) as string[]);
     expect(warnings('legacy')).toContain(`holds until ${spec.expiresAt} all the same; to end it now: kubectl delete policyexception legacy`);
     expect(warnings('new')).not.toContain('holds until');
+    const withdrawn = resourceRequest('PolicyException', { ...spec, approvals: [], withdrawals: [{ publicKey: 'aa', signature: 'bb' }] }, { name: 'legacy' });
+    expect(warnOfMeaning(withdrawn, { ...context, client })).toEqual([expect.stringContaining('PolicyException legacy ends')]);
   });
   it('warns of an exception that ends too late', () =>
     expect(warn('PolicyException', { ...sample('PolicyException').spec, expiresAt: '2999-01-01T00:00:00Z' })).toContainEqual(expect.stringMatching(/^spec\.expiresAt .* more than 366 days ahead.* will not take it$/)));

@@ -2,6 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { otherChain, otherThanAgreed } from '../../api/agreementSubject.js';
 import { withDefaults } from '../../api/defaults.js';
+import { forOtherChain } from '../../api/exceptionSubject.js';
 import { showValue, type FieldError } from '../../api/fieldError.js';
 import type { Agreement, BisoPolicy, Dispute, EncCluster, PolicyException, Proposal, Resource, TrafficRule, Workload } from '../../api/index.js';
 import { ANNOTATIONS, FINALIZER, LABELS, SCHEDULER_NAME, type Kind } from '../../api/labels.js';
@@ -13,12 +14,13 @@ import { disputeSignatureErrors } from '../../chain/client/disputeObject.js';
 import { exceptionSignatureErrors } from '../../chain/client/exceptionSignatures.js';
 import { hashOfJson } from '../../chain/client/hashOfJson.js';
 import { proposalSignatureErrors } from '../../chain/client/proposalObject.js';
+import { withdrawalErrors } from '../../chain/client/withdrawals.js';
 import { appliedErrors } from '../../policy/appliedErrors.js';
 import { policyWarnings, ruleWarnings } from '../../policy/appliedWarnings.js';
 import { foreignRegions } from '../../policy/contradictions.js';
 import { requiredBy } from '../../policy/court/checkAgreements.js';
 import { idleRules } from '../../policy/idleRules.js';
-import { whyNotTaken } from '../../policy/missingApprovals.js';
+import { leftWithout, whyNotTaken } from '../../policy/missingApprovals.js';
 import { unknownParameters, validateApplied } from '../../policy/obligationParameters.js';
 import type { PodLike } from '../../policy/pod/podLike.js';
 import { readTemplate } from '../../policy/pod/readTemplate.js';
@@ -51,8 +53,10 @@ function meaningErrors(resource: Resource, old: Resource | undefined, { client }
       return appliedErrors(resource as BisoPolicy | TrafficRule, client.policySet());
     case 'Agreement':
       return [...otherChain((resource as Agreement).spec.terms, chainId), ...verifyAgreementSignatures((resource as Agreement).spec).errors]; // missing ones leave a draft
-    case 'PolicyException':
-      return exceptionSignatureErrors(resource.metadata.name ?? '', (resource as PolicyException).spec);
+    case 'PolicyException': {
+      const { metadata: { name = '' }, spec } = resource as PolicyException;
+      return [...forOtherChain(spec, chainId), ...exceptionSignatureErrors(name, spec), ...withdrawalErrors(chainId, name, spec)];
+    }
     case 'Proposal':
       return [...proposedErrors(resource as Proposal, old as Proposal | undefined), ...proposalSignatureErrors(chainId, (resource as Proposal).spec)];
     case 'Dispute':
@@ -214,5 +218,6 @@ function notYetTaken(set: PolicySet, name: string, spec: PolicyException['spec']
   const missing = whyNotTaken(set, { name, spec }, time);
   const former = set.exceptions?.find((exception) => exception.name === name);
   if (missing.length === 0 || !former) return missing;
+  if (spec.withdrawals?.length && !leftWithout(set, former.spec, spec.withdrawals)) return [`without the approvals that are withdrawn, PolicyException ${name} ends; pods that needed it are judged again`];
   return [...missing, `what was approved under this name holds until ${former.spec.expiresAt} all the same; to end it now: kubectl delete policyexception ${name}`];
 }

@@ -1,4 +1,5 @@
 // Puts and removes the members of the policy set that one account keeps: clusters, policies, rules and exceptions.
+import { forOtherChain } from '../../../api/exceptionSubject.js';
 import type { FieldError } from '../../../api/fieldError.js';
 import { formatFieldErrors } from '../../../api/fieldError.js';
 import type { EncClusterSpec, PolicyExceptionSpec, ResourceByKind } from '../../../api/index.js';
@@ -20,6 +21,7 @@ import type { Overlay } from '../state.js';
 import { mustBeApproved } from './exceptionRules.js';
 import { currentMembers, findMember, putMember, removeMember, specAt } from './policySet.js';
 import { mustBeAffordable } from './setCost.js';
+import { mustNotBeWithdrawn } from './withdrawals.js';
 
 type Kind = 'EncCluster' | 'BisoPolicy' | 'TrafficRule' | 'PolicyException';
 type PutType = 'cluster.put' | 'policy.put' | 'rule.put' | 'exception.put';
@@ -28,7 +30,7 @@ type Put<K extends Kind> = { name: string; uid: string; generation: number; spec
 
 interface KindRules<K extends Kind> {
   /** What the spec must satisfy by itself, beyond its schema, under the rules of that version. */
-  faults: (spec: ResourceByKind[K]['spec'], name: string, protocol: number) => FieldError[];
+  faults: (spec: ResourceByKind[K]['spec'], name: string, protocol: number, chainId: string) => FieldError[];
   /** Throws Refusal when the change may not be made in this state. */
   mayPut?: (state: Overlay, payload: Put<K>, existing: PolicySetMember | undefined, timestamp: number) => void;
   mayRemove?: (state: Overlay, existing: PolicySetMember) => void;
@@ -91,6 +93,7 @@ function put<K extends Kind>(kind: K, rules: KindRules<K>): OperationKind<PutTyp
     mustNotBeRemoved(kind, operation);
     const { payload, state, block } = operation;
     const { name, uid, generation, spec } = payload as Put<K>;
+    if (kind === 'PolicyException') mustNotBeWithdrawn(state, name, spec as PolicyExceptionSpec);
     const hash = sha256OfJson(spec);
     const existing = findMember(state, kind, name);
     const isOwn = existing?.uid === uid;
@@ -129,7 +132,7 @@ function mustBeAllowed<K extends Kind>(kind: K, { faults, mayPut }: KindRules<K>
   const existing = findMember(state, kind, name);
   mayPut?.(state, payload, existing, block.timestamp);
   const object = { apiVersion: API_VERSION, kind, metadata: { name }, spec } as unknown as ResourceByKind[K];
-  const errors = [...validateResource(object), ...faults(spec, name, protocolAt(state, block.height))];
+  const errors = [...validateResource(object), ...faults(spec, name, protocolAt(state, block.height), block.genesis.chainId)];
   if (errors.length > 0) throw new Refusal('InvalidSpec', formatFieldErrors(errors));
   if (protocolAt(state, block.height) >= 2) mustBeAffordable(state, [{ kind, name, spec }]);
 }
@@ -151,7 +154,7 @@ function remove(kind: Kind, { mayRemove }: Pick<KindRules<never>, 'mayRemove'>):
 }
 
 const exceptionRules: KindRules<'PolicyException'> = {
-  faults: (spec, name) => exceptionSignatureErrors(name, spec),
+  faults: (spec, name, _protocol, chainId) => [...forOtherChain(spec, chainId), ...exceptionSignatureErrors(name, spec)],
   mayPut: (state, payload, _existing, timestamp) => mustBeApproved(state, timestamp, payload),
 };
 

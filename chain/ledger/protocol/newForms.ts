@@ -17,6 +17,8 @@ const hasNewFacts = ({ gated, containers = [], constraints }: PodFacts): boolean
 const isNew: { readonly [T in TransactionType]?: (payload: Payloads[T]) => boolean } = {
   'admission.verdict': ({ facts: { pod } }) => pod !== null && hasNewFacts(pod),
   'agreement.deploy': ({ spec: { terms } }) => (terms.policyHashes ?? terms.name ?? terms.chainId) !== undefined,
+  'exception.put': ({ spec }) => (spec.chainId ?? spec.withdrawals) !== undefined,
+  'exception.withdraw': () => true,
   'node.commit': ({ extended = {} }) => Object.keys(extended).length > DEVICES_OF_VERSION_1,
   'node.report': ({ allocatable, others }) => others !== undefined || allocatable?.extended !== undefined,
   'participation.report': ({ certificates }) => certificates.some(({ header }) => header === undefined),

@@ -9,6 +9,7 @@ import type { FlowRequest } from '../../../policy/trafficLight/evaluateFlow.js';
 import type { AdmissionFacts, Verdict } from '../../../policy/types.js';
 import { signException } from '../../client/exceptionSignatures.js';
 import { signInstruction } from '../../client/instructions.js';
+import { signWithdrawal } from '../../client/withdrawals.js';
 import { agreementHash, agreementMessage, commitmentMessage } from '../../signedMessages.js';
 import type { NodeCommitment, Payloads } from '../../types.js';
 import { FLOOD } from '../../consensus/contradict.js';
@@ -43,6 +44,8 @@ export function exceptionPut(name = 'legacy', changes: Partial<PolicyExceptionSp
   const spec = signers.reduce((signed, signer) => signException(name, signed, keyOf(signer)), { ...sample('PolicyException').spec, expiresAt: new Date(START + 86_400_000).toISOString(), ...changes });
   return { name, uid: uidOf(name), generation: 1, spec };
 }
+
+export const exceptionWithdraw = (name = 'legacy', signer = 'bank', chainId = CHAIN): Payloads['exception.withdraw'] => ({ name, ...signWithdrawal(chainId, name, keyOf(signer)) });
 
 /** Signed by bank and processor, unless `signers` says otherwise. */
 export function agreementSpec(changes: Partial<AgreementSpec> = {}, signers: string[] = ['bank', 'processor']): AgreementSpec {
@@ -180,6 +183,7 @@ export const samplePayloads: { [T in keyof Payloads]: () => Payloads[T] } = {
   'rule.remove': () => ({ name: 'eu-to-us', uid: uidOf('eu-to-us') }),
   'exception.put': exceptionPut,
   'exception.remove': () => ({ name: 'legacy', uid: uidOf('legacy') }),
+  'exception.withdraw': exceptionWithdraw,
   'workload.put': workloadPut,
   'workload.transition': () => ({ namespace: 'payments', name: 'eu-payments', uid: uidOf('eu-payments'), to: 'Scheduled', reason: '' }),
   'workload.remove': () => ({ namespace: 'payments', name: 'eu-payments', uid: uidOf('eu-payments') }),

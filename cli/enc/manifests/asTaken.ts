@@ -2,9 +2,11 @@
 import { verifyAgreementSignatures } from '../../../chain/client/agreementSignatures.js';
 import { hashOfJson } from '../../../chain/client/hashOfJson.js';
 import { requiredBy } from '../../../policy/court/checkAgreements.js';
-import { missingApprovals, whyNotTaken } from '../../../policy/missingApprovals.js';
+import { leftWithout, missingApprovals, whyNotTaken } from '../../../policy/missingApprovals.js';
 import type { PolicySet } from '../../../policy/types.js';
 import { oneLine } from '../../../api/oneLine.js';
+
+type Exception = NonNullable<PolicySet['exceptions']>[number];
 
 const namesake = <T extends { name: string }>(list: readonly T[] | undefined, name: string) => list?.find((one) => one.name === name);
 
@@ -56,18 +58,26 @@ export const unsigned = (before: PolicySet, wanted: PolicySet): string[] =>
   });
 
 /** The end of one that is in force was judged when it was taken. */
-const faultsOf = (one: NonNullable<PolicySet['exceptions']>[number], before: PolicySet | undefined, wanted: PolicySet, time: number) =>
+const faultsOf = (one: Exception, before: PolicySet | undefined, wanted: PolicySet, time: number) =>
   before?.exceptions?.includes(one) ? missingApprovals(wanted, one.spec) : whyNotTaken(wanted, one, time);
 
-/** An exception that lacks approvals, or does not end in time if it is applied at `time`, is not taken, and leaves the version in force as it is. */
+/** The version in force that an edit leaves which is not taken: its withdrawals count all the same. */
+function leftBy({ name, spec: { withdrawals } }: Exception, before: PolicySet | undefined): Exception | undefined {
+  const held = namesake(before?.exceptions, name);
+  if (!before || !held || !withdrawals?.length) return held;
+  const spec = leftWithout(before, held.spec, withdrawals);
+  return spec && { ...held, spec };
+}
+
+/** An exception that lacks approvals, or does not end in time if it is applied at `time`, is not taken. */
 export const withApproved = (before: PolicySet | undefined, wanted: PolicySet, time: number): PolicySet => ({
   ...wanted,
-  exceptions: (wanted.exceptions ?? []).flatMap((one) => (faultsOf(one, before, wanted, time).length === 0 ? one : (namesake(before?.exceptions, one.name) ?? []))),
+  exceptions: (wanted.exceptions ?? []).flatMap((one) => (faultsOf(one, before, wanted, time).length === 0 ? one : (leftBy(one, before) ?? []))),
 });
 
 /** Exceptions that change nothing, for whoever wonders why. */
 export const unapproved = (before: PolicySet | undefined, wanted: PolicySet, time: number): string[] =>
   (wanted.exceptions ?? []).flatMap((one) => {
-    const isEdit = (namesake(before?.exceptions, one.name) ?? one) !== one;
+    const isEdit = (leftBy(one, before) ?? one) !== one;
     return faultsOf(one, before, wanted, time).map((why) => oneLine(`PolicyException ${one.name} does not count: ${why}${isEdit ? '; the version in force stays' : ''}`));
   });

@@ -1,0 +1,63 @@
+// The whole operator and the real ledger, with an exception that two have signed where one is enough.
+import { randomUUID } from 'node:crypto';
+import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
+import type { PolicyException, PolicyExceptionSpec } from '../../api/index.js';
+import { FINALIZER } from '../../api/labels.js';
+import { sample } from '../../api/testing/samples.js';
+import { signWithdrawal } from '../../chain/client/withdrawals.js';
+import { exceptionPut, exceptionWithdraw, policyPut } from '../../chain/ledger/testing/samplePayloads.js';
+import { TestChain } from '../../chain/ledger/testing/testChain.js';
+import { keyOf, testGenesis } from '../../chain/ledger/testing/testGenesis.js';
+import { RESOURCES } from '../../kube/kubeObject.js';
+import { createInformers } from '../informers.js';
+import { PodBooks } from '../ledger/podBooks.js';
+import { Operator } from '../operator.js';
+import { createMetrics } from '../runtime/metrics.js';
+import { clusterOf } from '../testing/clusterOf.js';
+import { MemoryChain } from '../testing/memoryChain.js';
+import { silentLogger } from '../testing/silentLogger.js';
+
+const SIGNERS = ['dpo', 'ciso'];
+const signed = exceptionPut('legacy', {}, SIGNERS);
+
+let client: MemoryChain;
+beforeEach(() => {
+  const ledger = new TestChain(testGenesis({ protocol: 2 }));
+  const exceptionApproval = { approvers: SIGNERS.map((name) => ({ name, publicKey: keyOf(name).publicKey })), required: 1 };
+  ledger.run('operator', 'policy.put', policyPut(undefined, { spec: { ...policyPut().spec, exceptionApproval } }));
+  ledger.run('operator', 'exception.put', signed);
+  client = new MemoryChain(ledger);
+});
+const approvalsInForce = () => client.policySet().exceptions?.map(({ spec }) => spec.approvals.length);
+
+/** Gives what waits for the condition `Accepted` of the object. */
+async function operate(generation: number, spec: PolicyExceptionSpec) {
+  const object = { ...sample('PolicyException'), metadata: { name: signed.name, uid: signed.uid, generation, resourceVersion: '1', finalizers: [FINALIZER] }, spec };
+  let status: PolicyException['status'];
+  const api = clusterOf({ [RESOURCES.PolicyException.collection]: object }, (path, written) => (status = path.includes('policyexceptions') ? (written as PolicyException).status : status));
+  const [logger, metrics] = [silentLogger(), createMetrics()];
+  const operator = new Operator({ api, client, genesis: client.ledger.genesis, logger, metrics, informers: createInformers(api, logger, metrics), books: new PodBooks(client, logger), identity: 'one' });
+  onTestFinished(() => operator.stop());
+  await operator.start();
+  return (reason: string, message: RegExp) =>
+    vi.waitFor(() => expect(status?.conditions).toContainEqual(expect.objectContaining({ type: 'Accepted', reason, message: expect.stringMatching(message) as string })), 10_000);
+}
+
+it('tells of an approval that was withdrawn past the cluster, and does not put it back', async () => {
+  const says = await operate(1, signed.spec);
+  await says('Finalised', /generation 1/);
+  client.commit([client.ledger.sign('bank', 'exception.withdraw', exceptionWithdraw('legacy', 'dpo'), { operationId: randomUUID() })]);
+  await says('Withdrawn', /^spec\.approvals\[0\] .* leave it out, .* counts without it$/);
+  expect(approvalsInForce()).toEqual([1]);
+});
+
+it.each([
+  [['dpo'], 'Finalised', /generation 2/, [1]],
+  [SIGNERS, 'NotApproved', /\(kubectl enc exception sign\)$/, []],
+])('carries the withdrawals of %s in the object', async (keys, reason, message, left) => {
+  const withdrawals = keys.map((name) => signWithdrawal(client.chainId, signed.name, keyOf(name)));
+  const says = await operate(2, { ...signed.spec, approvals: signed.spec.approvals.slice(keys.length), withdrawals });
+  await says(reason, message);
+  expect(approvalsInForce()).toEqual(left);
+  expect(client.statements().filter(({ code }) => code === 'ApprovalWithdrawn')).toHaveLength(keys.length);
+});
