@@ -4,7 +4,7 @@ import { CLASSIFICATIONS, OPERATION_TYPES, REGIONS } from '../../api/labels.js';
 import { compileExpression, type CompiledExpression } from '../expression.js';
 import { OPERATIONS } from '../expressionRules.js';
 import type { Uses } from '../expressionUses.js';
-import { BOUNDS, typeAt, type Bound, type ExpressionInput, type ExpressionUse } from '../expressionVariables.js';
+import { BOUNDS, typeAt, type Bound, type Bounds, type ExpressionInput, type ExpressionUse } from '../expressionVariables.js';
 import { requirementsOf, selects } from '../labelSelector.js';
 import { hasSamples, type Value } from './samples.js';
 
@@ -18,8 +18,8 @@ export const ALL: Values = {
 };
 
 export interface Demand extends Uses {
-  /** Of one try. */
-  steps(): number;
+  /** Of one try whose longest list has so many items. */
+  steps(items: number): number;
   holds(input: ExpressionInput): boolean;
   /** False: the request is to miss it. */
   wanted: boolean;
@@ -34,24 +34,33 @@ export const pathsOf = (demands: readonly Demand[]): string[] => [...new Set(dem
 const cut = (list: Bound, length: number): Bound => ({ ...list, length });
 const POD = BOUNDS.pod!.fields!;
 const CONTAINER = POD.containers!.item!;
-/** Lists are tried with few items. */
-const short = (fields: Bound['fields'] = {}) => Object.fromEntries(Object.entries(fields).map(([name, bound]) => [name, bound.item && !bound.key ? cut(bound, 2) : bound]));
-const TRIED = {
-  ...BOUNDS,
-  data: { length: 1, fields: short(BOUNDS.data!.fields) },
-  pod: { length: 1, fields: { ...short(POD), images: cut(POD.images!, 1), containers: { length: 1, item: { ...CONTAINER, fields: short(CONTAINER.fields) } } } },
-};
+
+/** Of one container, and lists of so many items. */
+function tried(items: number): Bounds {
+  const short = (fields: Bound['fields'] = {}) => Object.fromEntries(Object.entries(fields).map(([name, bound]) => [name, bound.item && !bound.key ? cut(bound, items) : bound]));
+  const containers = { length: 1, item: { ...CONTAINER, fields: short(CONTAINER.fields) } };
+  return { ...BOUNDS, data: { length: 1, fields: short(BOUNDS.data!.fields) }, pod: { length: 1, fields: { ...short(POD), images: cut(POD.images!, 1), containers } } };
+}
+
+/** Each policy that is applied is held against all others. Weakly, for no limit of the policy set counts this memory. */
+const triables = new WeakMap<CompiledExpression, WeakRef<{ triable: Triable | undefined }>>();
 
 /** Undefined for one that reads nothing, or does more with anything but `ALL` and truth values than to hold it against constants. */
 export function ofFewValues(source: string | undefined, use: ExpressionUse): Triable | undefined {
   const compiled = source === undefined ? undefined : compileExpression(source, use);
   if (!compiled?.ok) return undefined;
-  const { text, needsNode, needsPod, members, holds, uses, cost } = compiled.expression;
+  const known = triables.get(compiled.expression)?.deref() ?? { triable: triableOf(compiled.expression, use) };
+  triables.set(compiled.expression, new WeakRef(known));
+  return known.triable;
+}
+
+function triableOf({ text, needsNode, needsPod, members, holds, uses, cost }: CompiledExpression, use: ExpressionUse): Triable | undefined {
   // A condition is asked of flows too, which have no container.
   if (use === 'condition' && members().some((member) => member === 'pod.images' || member === 'pod.containers')) return undefined;
   const found = uses();
   if (!found?.uses.length || !found.uses.every((one) => Object.hasOwn(ALL, one.path) || hasSamples(typeAt(one.path), one))) return undefined;
-  return { text, needsNode, needsPod, members, holds, ...found, steps: () => cost('whole', TRIED).steps, wanted: true };
+  const prices: number[] = [];
+  return { text, needsNode, needsPod, members, holds, ...found, steps: (items) => (prices[items] ??= cost('whole', tried(items)).steps), wanted: true };
 }
 
 export type Selectors = Partial<Record<(typeof SELECTED)[number]['kind'], LabelSelector | undefined>>;

@@ -140,3 +140,16 @@ it('goes through no lists where another member has no value', () => {
   const expression = ofFewValues(`data.classification == "Public" && ${twenty((i) => `"${i}"`)}.all(a, a in pod.sysctls && a in pod.volumeTypes)`, 'requirement')!;
   expect(exampleOf([expression], { ...ALL, 'data.classification': [] }, wholeBudget())).toBeNull();
 });
+
+it('pays for a try by the lists that it really has', () => {
+  const nested = [...'abcdefg'].reduce((inner, item) => `data.destinationRegions.all(${item}, ${inner})`, '1 / 0 == 1');
+  const text = `(data.destinationRegions.exists(x, ["A", "B", "C", "D", "E"].exists(w, x.startsWith(w))) || true) && (${nested} || true)`;
+  const expression = ofFewValues(text, 'requirement')!;
+  const lengths: number[] = [];
+  const holds: typeof expression.holds = (input) => {
+    lengths.push(input.facts.data!.destinationRegions.length);
+    return expression.holds(input);
+  };
+  expect(onlyAnswer({ ...expression, holds }, ALL, wholeBudget())).toBeUndefined();
+  expect(lengths.reduce((innermost, items) => innermost + items ** 7, 0)).toBeLessThan(wholeBudget().steps);
+});

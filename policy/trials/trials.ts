@@ -51,13 +51,16 @@ function* triesOf(demands: readonly Demand[], values: Values, budget: Budget): G
   if (paths.some((path) => values[path]?.length === 0)) return;
   const purse = (paths.some((path) => typeAt(path)?.endsWith('[]')) && budget.forLists) || budget;
   if ((budget.steps -= STEPS_A_PATH * paths.length) < 0 || purse.steps < 0) return yield undefined;
-  const steps = demands.reduce((sum, demand) => sum + demand.steps(), STEPS_A_TRY + STEPS_A_PATH * (paths.length - 1));
+  const stepsOf = (example: Example) => {
+    const items = Math.max(1, ...example.values().map((value) => (Array.isArray(value) ? value.length : 0)));
+    return demands.reduce((sum, demand) => sum + demand.steps(items), STEPS_A_TRY + STEPS_A_PATH * (paths.length - 1));
+  };
   const sampled = (path: string) => {
     const uses = usesOf.get(matterOf(path))!;
     purse.steps -= stepsToSample(uses);
     return samplesOf(typeAt(path)!, uses);
   };
-  for (const example of examplesOf(paths, (path) => values[path] ?? sampled(path))) yield (purse.steps -= steps) < 0 ? undefined : example;
+  for (const example of examplesOf(paths, (path) => values[path] ?? sampled(path))) yield (purse.steps -= stepsOf(example)) < 0 ? undefined : example;
 }
 
 /** A request that meets all demands; null if there is none. Undefined: one of them fails, the budget is spent, or it can take a pod with several containers. */
