@@ -28,6 +28,7 @@ describe('overlappingRules', () => {
     ['about another time of day', { conditions: { timeWindow: { from: '22:00', to: '06:00' } } }, { conditions: { timeWindow: { from: '06:00', to: '22:00' } } }],
     ['about what is not encrypted', { conditions: { encrypted: true } }, { conditions: { encrypted: false } }],
     ['for other rates', { conditions: { expression: 'flow.requestsPerSecond <= 100' } }, { conditions: { expression: 'flow.requestsPerSecond > 100' } }],
+    ['for flows from another region than its data', { conditions: { expression: 'data.sourceRegion == "EU"' } }, { conditions: { expression: 'flow.sourceRegion == "US"' } }],
     ['whose expression is for what is not encrypted', { conditions: { encrypted: true } }, { conditions: { expression: '!flow.encrypted' } }],
     ['whose expression is about other pods', { source: { podSelector: { matchLabels: { app: 'a' } } } }, { conditions: { expression: '!has(pod.labels.app)' } }],
     ['about operations of other types', { operationTypes: ['Store'] }, { operationTypes: ['Transfer'] }],

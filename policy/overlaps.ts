@@ -6,9 +6,9 @@ import { disjointSelectors, selectsWithin } from './contradictions.js';
 import { covers } from './covers.js';
 import { limited, policySpeaksOf, refusing, REQUESTS, shown, within, type Request } from './exampleRequests.js';
 import { compileExpression } from './expression.js';
-import { anyRegion, coversRegion } from './regions.js';
+import { anyRegion, coversRegion, expandRegion } from './regions.js';
 import { MINUTES_PER_DAY, minutesOf } from './trafficLight/flowConditions.js';
-import { ALL, ofFewValues, selections, type Demand, type Values } from './trials/demands.js';
+import { ALL, ofFewValues, pathsOf, selections, type Demand, type Values } from './trials/demands.js';
 import { matchedByTrafficRule } from './trials/matched.js';
 import { exampleOf, wholeBudget, type Budget } from './trials/trials.js';
 import { protocolOf, type Named, type PolicySet } from './types.js';
@@ -64,6 +64,13 @@ function conditionOf({ conditions }: TrafficRuleSpec): Demand[] {
   return expression ? [{ ...expression, holds }] : [];
 }
 
+const SOURCES = ['data.sourceRegion', 'flow.sourceRegion'];
+/** A flow begins in its data's region; that of Global data in each. */
+const FROM_ITS_REGION: Demand = {
+  uses: [], witnesses: { ofMeeting: 0, ofMissing: 0 }, steps: () => 1, wanted: true,
+  holds: ({ facts, flow }) => expandRegion(facts.data!.sourceRegion).includes(flow!.sourceRegion),
+};
+
 const TOLD_BY = [
   ['classification', 'data.classification'], ['operation', 'data.operationType'], ['source', 'data.sourceRegion'],
   ['source', 'flow.sourceRegion'], ['destination', 'flow.destinationRegion'], ['clearance', 'flow.destinationClassification'],
@@ -77,7 +84,8 @@ function commonFlow(both: readonly [TrafficRuleSpec, TrafficRuleSpec], budget: B
   if (!first || expressions.length === 0) return first;
   const [here, there] = both.map(matchedByTrafficRule) as [Values, Values];
   const matched = Object.fromEntries(Object.entries(here).map(([member, values]) => [member, values.filter((value) => there[member]!.includes(value))]));
-  const example = exampleOf([...selections(expressions, ...both.map(({ source }) => source)), ...expressions], { ...ALL, ...matched }, budget);
+  const tied = SOURCES.every((path) => pathsOf(expressions).includes(path)) ? [FROM_ITS_REGION] : [];
+  const example = exampleOf([...tied, ...selections(expressions, ...both.map(({ source }) => source)), ...expressions], { ...ALL, ...matched }, budget);
   if (example === null) return undefined;
   const told: Partial<Request> = Object.fromEntries(TOLD_BY.flatMap(([part, path]) => (example?.has(path) ? [[part, example.get(path)]] : [])));
   const flow = { ...first, ...told };

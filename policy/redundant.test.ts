@@ -28,6 +28,11 @@ it.each<[Requirement, Requirement, string?]>([
   [small, { expression: 'pod.cpuMillis <= 4000 && pod.memoryBytes <= 100' }, 'allows pod.cpuMillis 3999, pod.memoryBytes 101, which'],
   [large, { expression: 'pod.cpuMillis > 0 && pod.cpuMillis <= 4000' }, 'allows pod.cpuMillis 0, which'],
   [{ expression: 'node.region != "US"' }, { expression: 'node.region in ["EU", "APAC"]' }, 'overlaps'],
+  [{ expression: 'pod.cpuMillis <= 4000 || request.operation == "FLOW"' }, small, 'overlaps'],
+  [{ regions: ['EU', 'US'], expression: 'node.region != "US"' }, { regions: ['EU'], expression: 'node.region != "US"' }, 'overlaps'],
+  [{ expression: '!("US" in data.destinationRegions)' }, { expression: 'data.destinationRegions.all(r, r == "EU")' }, 'allows data.destinationRegions[] ["APAC"], which'],
+  [{ expression: 'pod.containers.all(c, c.kind != "ephemeral")' }, { expression: 'pod.containers.all(c, c.kind in ["container", "init", "sidecar"])' }, 'overlaps'],
+  [small, { expression: 'pod.cpuMillis >= 0 && pod.cpuMillis <= 4000' }, 'overlaps'],
   [large, { expression: 'pod.cpuMillis <= 4000 && node.zone == "a"' }],
   [{ expression: 'data.operationType != "Transfer"' }, { expression: 'data.operationType != "Transfer" && !pod.privileged' }],
   [small, large],
@@ -41,12 +46,18 @@ it.each<[Requirement, Requirement, string?]>([
 it.each<[string, object, object, object?]>([
   ['more classes', {}, { classifications: ['Restricted'] }],
   ['more pods', {}, { podSelector: { matchLabels: { app: 'a' } } }],
+  ['flows, which have no node', {}, { nodeSelector: {} }],
   ['data that goes nowhere', {}, { destinationRegions: ['EU', 'US', 'APAC'] }],
   ['data under no regulation', { regulations: [] }, { regulations: ['GDPR'] }],
   ['pods that run', {}, {}, { violationAction: 'migrate_workload' }],
   ['nothing but an audit', {}, {}, { violationAction: 'audit' }],
 ])('says nothing of a policy that is about %s', (_name, mine, theirs, more) => {
   expect(said(policyOf('mine', [large], mine, more), policyOf('theirs', [small], theirs))).toEqual([]);
+});
+
+it('gives no example that its rule does not match', () => {
+  const theirs = policyOf('theirs', [{ expression: 'pod.cpuMillis <= 8000 && size(data.regulations) > 0' }]);
+  expect(said(policyOf('mine', [large], { regulations: ['GDPR'] }), theirs)).toEqual([expect.stringContaining('overlaps')]);
 });
 
 it('needs another policy for each rule, and not its own former text or an audit', () => {

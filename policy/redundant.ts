@@ -3,10 +3,13 @@ import type { BisoPolicySpec, BisoRule } from '../api/index.js';
 import { PLACES } from '../api/labels.js';
 import { matchesWithin } from './contradictions.js';
 import { policySpeaksOf, refusing, REQUESTS, shortened, shown, within } from './exampleRequests.js';
+import { compileExpression } from './expression.js';
+import { CONTAINER_KINDS } from './expressionRules.js';
 import { anyRegion, coversRegion } from './regions.js';
 import { ALL, not, ofFewValues, pathsOf, selections, type Triable, type Values } from './trials/demands.js';
 import { matterOf, worded, type Example } from './trials/example.js';
-import { matchedByPolicy } from './trials/matched.js';
+import { AT_PLACEMENT, matchedByPolicy } from './trials/matched.js';
+import { subsetsOf } from './trials/samples.js';
 import { exampleOf, wholeBudget, type Budget } from './trials/trials.js';
 import type { Named, PolicySet } from './types.js';
 
@@ -31,6 +34,8 @@ const regionsWithin = (narrow: readonly string[] | undefined, wide: readonly str
 const matchesAllOf = (wide: Asking, narrow: Asking) =>
   Object.entries(narrow.matched).every(([member, values]) => values.every((value) => wide.matched[member]!.includes(value))) &&
   regionsWithin(narrow.rule.match?.destinationRegions, wide.rule.match?.destinationRegions) &&
+  // With one, even an empty one, it is not asked where there is no node.
+  (!wide.rule.match?.nodeSelector || !!narrow.rule.match?.nodeSelector) &&
   matchesWithin(narrow.rule, wide.rule);
 
 /** A pod that `mine` matches, and that meets the first expression and not the second. Undefined also where they are about different things. */
@@ -64,12 +69,27 @@ function essenceOf(example: Example, mine: Asking, theirs: Asking, budget: Budge
   return exampleOf([theirs.expression()!], { ...ALL, ...mine.matched, ...fixed }, budget) === null ? essence : example;
 }
 
+const MAY_BE_NEGATIVE = ['pod.priority', 'pod.containers[].runAsUser'];
+
+/** Trials know neither that sizes begin at 0, nor which regulations, agreements and destinations a rule matches. */
+const misleads = (example: Example, { rule: { match = {} } }: Asking): boolean =>
+  example.entries().some(([path, value]) => typeof value === 'number' && value < 0 && !MAY_BE_NEGATIVE.includes(path)) ||
+  (['regulations', 'agreements', 'destinationRegions'] as const).some((list) => match[list]?.length && example.has(`data.${list}[]`));
+
+function asksWhere({ expression }: BisoRule['requirement']): boolean {
+  const compiled = expression === undefined ? undefined : compileExpression(expression);
+  return !!compiled?.ok && compiled.expression.members().some((member) => member.startsWith('node.') || member.endsWith('Regions'));
+}
+
 /** What `mine` lets pass and `theirs` refuses, in words. */
 function allowedInVain(mine: Asking, theirs: Asking, budget: Budget): string | undefined {
-  const [here, there] = [mine.rule.requirement.regions, theirs.rule.requirement.regions];
-  const place = anyRegion(here) ? undefined : PLACES.find((one) => coversRegion(here, one) && !coversRegion(there, one));
-  const example = place === undefined && meetingOnly(mine, [mine, theirs], { ...ALL, 'node.region': PLACES }, budget);
-  return example ? shortened(worded(essenceOf(example, mine, theirs, budget))) : place && `the region ${place}`;
+  const [here, there] = [mine.rule.requirement, theirs.rule.requirement];
+  const places = PLACES.filter((one) => coversRegion(here.regions, one));
+  const place = anyRegion(here.regions) || asksWhere(here) ? undefined : places.find((one) => !coversRegion(there.regions, one));
+  if (place !== undefined) return `the region ${place}`;
+  const possible = { ...AT_PLACEMENT, 'node.region': places, 'data.destinationRegions[]': [...subsetsOf(places)], 'pod.containers[].kind': CONTAINER_KINDS };
+  const example = meetingOnly(mine, [mine, theirs], possible, budget);
+  return example && !misleads(example, mine) ? shortened(worded(essenceOf(example, mine, theirs, budget))) : undefined;
 }
 
 export function redundantPolicy({ policies, exceptions = [] }: PolicySet, applied: Named<BisoPolicySpec>): string[] {

@@ -12,7 +12,7 @@ export function hasSamples(type: string | undefined, use: Use): boolean {
   return type === 'bool' || ((type === 'string' || type === 'label') && test !== 'other' && test !== 'order');
 }
 
-function* subsetsOf<T>(all: readonly T[]): Generator<T[]> {
+export function* subsetsOf<T>(all: readonly T[]): Generator<T[]> {
   for (let bits = 0; bits < 2 ** all.length; bits++) yield all.filter((_, index) => Math.floor(bits / 2 ** index) % 2 === 1);
 }
 
