@@ -70,6 +70,9 @@ export const RUNTIME_LABELS = {
   moving: `runtime.${GROUP}/moving`,
 } as const;
 
+/** A pod that names it in spec.readinessGates is not ready while it is cut off. */
+export const CONNECTED_GATE = `runtime.${GROUP}/connected`;
+
 /** Names of the operator's NetworkPolicies: the one that cuts pods off, and how those begin that limit flows. */
 export const CUT_POLICY = 'enc-cut';
 export const FLOWS_POLICY_PREFIX = 'enc-flows-';

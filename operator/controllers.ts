@@ -13,6 +13,7 @@ import { NetworkGate } from './enforcement/networkGate.js';
 import { NetworkReconciler } from './enforcement/networkReconciler.js';
 import type { NodeRegions } from './enforcement/nodeRegions.js';
 import { openersNow } from './enforcement/openedFlows.js';
+import { conditionDue, ReadinessGateReconciler } from './enforcement/readinessGate.js';
 import { ReportReconciler } from './enforcement/reportReconciler.js';
 import type { RunningPods } from './enforcement/runningPods.js';
 import { subjectKeyOf, subjectKeyOfWorkload } from './enforcement/subjectKey.js';
@@ -233,6 +234,10 @@ export function createControllers(parts: Parts) {
   });
   informers.endpointSlices.onChange(({ object }) => services.queue.add(serviceOfSlice(object)));
   const enforcement = begin(new Controller(enforcementReconciler, logger, metrics, { workers: WORKERS.enforcement, ...ofPods }));
+  const gates = begin(new Controller(new ReadinessGateReconciler(api, parts.pod), logger, metrics, { workers: WORKERS.workload, ...ofPods }));
+  informers.pods.onChange(({ type, object }) => {
+    if (type !== 'deleted' && conditionDue(object)) gates.queue.add(object.metadata.uid);
+  });
 
   return {
     all,

@@ -1,5 +1,5 @@
 // What is kept of a pod: what the operator and the agent read of it; or an outline, where that is large and its namespace has no room for it (ADR 31). Pure.
-import { GROUP, LABELS, RUNTIME_LABELS, SCHEDULER_NAME } from '../api/labels.js';
+import { CONNECTED_GATE, GROUP, LABELS, RUNTIME_LABELS, SCHEDULER_NAME } from '../api/labels.js';
 import type { OwnerReference } from '../api/objectMeta.js';
 import { having, only } from '../api/only.js';
 import { podSpecHash } from '../chain/client/podSpecHash.js';
@@ -39,7 +39,7 @@ const leanVolumes = (volumes: NonNullable<PodSpecLike['volumes']>) =>
   volumes.flatMap(({ name = '', persistentVolumeClaim, image, ephemeral }) => (persistentVolumeClaim || image || ephemeral ? having({ name, persistentVolumeClaim, image, ephemeral: ephemeral && {} }, (_, value) => value !== undefined) : []));
 const leanState = ({ waiting, terminated }: ContainerStatus['state'] = {}) => (waiting ? { state: { waiting } } : terminated?.exitCode ? { state: { terminated: only(terminated, ['exitCode', 'reason']) } } : {});
 const leanStatuses = (statuses: ContainerStatus[]) => statuses.map((one) => ({ ...only(one, ['name', 'allocatedResources', 'resources']), ...leanState(one.state) }));
-const leanConditions = (all: PodCondition[]) => all.flatMap((one) => (CONDITIONS.includes(one.type) ? one : isInfeasible(one) ? only(one, ['type', 'status', 'reason']) : []));
+const leanConditions = (all: PodCondition[]) => all.flatMap((one) => (CONDITIONS.includes(one.type) ? one : isInfeasible(one) ? only(one, ['type', 'status', 'reason']) : one.type === CONNECTED_GATE ? only(one, ['type', 'status']) : []));
 /** Anybody may add thousands to a pod that runs. */
 const leanOwners = (owners: OwnerReference[]) => owners.filter((owner, at) => (at < MOST_OWNERS || owner.controller) && isSmall(owner));
 /** A ReplicaSet that shrinks deletes the cheapest of its ready pods first. */

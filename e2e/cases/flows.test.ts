@@ -1,6 +1,6 @@
 // What is Red, Yellow or cut off, as a pod's own packets find it. The one real node is in the EU, so data of other regions is abroad there.
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
-import { LABELS } from '../../api/labels.js';
+import { CONNECTED_GATE, LABELS } from '../../api/labels.js';
 import { ENCRYPTION_LABEL } from '../../policy/question.js';
 import { runCommand } from '../cluster/shell/runCommand.js';
 import { getJson, kubectlFor, must, type Kubectl } from '../stack/kubectl.js';
@@ -39,6 +39,7 @@ async function running(name: string, classification: string, region: string, lab
     kind: 'Pod',
     metadata: { name, namespace: 'payments', labels: { [LABELS.dataClassification]: classification, [LABELS.dataRegion]: region, ...labels } },
     spec: {
+      readinessGates: [{ conditionType: CONNECTED_GATE }],
       nodeSelector: { 'enc.metanode.io/runtime': 'real' },
       // What containerd 2 gives every pod, and admission lets any ask for: pings without a capability.
       securityContext: { sysctls: [{ name: 'net.ipv4.ping_group_range', value: '0 2147483647' }] },
@@ -111,11 +112,16 @@ it('an egress rule opens what is Red: the namespace’s editor is refused it, an
   await must(kubectl, ['delete', '-n', 'payments', 'networkpolicy/all', 'trafficrule/us-stays']);
 });
 
-it('encryption-in-transit as it is shipped leaves TLS to a pod that says it encrypts, and cuts off another both ways', async () => {
+it('encryption-in-transit as it is shipped leaves TLS to a pod that says it encrypts, and cuts off another both ways, which is not ready meanwhile', async () => {
+  const ready = async () => (await must(kubectl, ['get', 'pod', 'careless', 'encrypting', '-n', 'payments', '-o', 'jsonpath={.items[*].status.conditions[?(@.type=="Ready")].status}'])).trim();
+  await expect.poll(ready, patiently).toBe('True True');
   await must(kubectl, ['apply', '-f', 'policies/encryption-in-transit/policy.yaml']);
   await expect.poll(openPorts(encrypting, receiver), patiently).toEqual([TLS]);
   await expect.poll(openPorts(receiver, careless), patiently).toEqual([]);
   expect(await openPorts(careless, receiver)()).toEqual([]);
   expect(await pings(careless, receiver)).toBe(false);
   expect(await openPorts(receiver, encrypting)()).toEqual(BOTH);
+  await expect.poll(ready, patiently).toBe('False True');
+  await must(kubectl, ['delete', '-f', 'policies/encryption-in-transit/policy.yaml']);
+  await expect.poll(ready, patiently).toBe('True True');
 });

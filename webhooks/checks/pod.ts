@@ -1,6 +1,6 @@
 // Pods of enforced namespaces: what they are, whose they are and what their data is, for the verdict; and the identity they are given before.
 import { isDeepStrictEqual } from 'node:util';
-import { ANNOTATIONS, DEFAULT_SCHEDULER, LABELS, SCHEDULER_NAME } from '../../api/labels.js';
+import { ANNOTATIONS, CONNECTED_GATE, DEFAULT_SCHEDULER, LABELS, SCHEDULER_NAME } from '../../api/labels.js';
 import { ephemeralContainerGuard, keepsAwayGuards, updateGuards } from '../../policy/pod/podGuards.js';
 import type { PodLike } from '../../policy/pod/podLike.js';
 import { readNewPod } from '../../policy/pod/readPod.js';
@@ -90,11 +90,12 @@ const marksOf = (object: AdmissionRequest['object']) => [object?.metadata?.label
 /** Kubelets and the control plane are not asked about while they write nothing but the status (register.ts): what comes here was written by hand. */
 export const checkPodStatus: Check = async (request, context) => {
   const isOperator = request.user === context.operatorUser;
-  const free = isOperator ? OPERATORS_CONDITIONS : [...gatesOf(request.oldObject), KUEUES_CONDITION];
+  const gates = gatesOf(request.oldObject);
+  const free = isOperator ? [...OPERATORS_CONDITIONS, ...gates.filter((type) => type === CONNECTED_GATE)] : [...gates, KUEUES_CONDITION];
   const mayNominate = isOperator && request.oldObject?.spec?.['schedulerName'] === SCHEDULER_NAME;
   const isTheirs = isDeepStrictEqual(statusBeside(free, mayNominate, request.oldObject), statusBeside(free, mayNominate, request.object));
   // Services send their calls to the address in a pod's status, and a ReplicaSet deletes one that has its labels.
-  const anywhere = isOperator && !(isTheirs && isDeepStrictEqual(marksOf(request.oldObject), marksOf(request.object))) ? [operatorElsewhere(`${request.user} changes more of a pod's status than ${OPERATORS_CONDITIONS.join(' and ')}`)] : operatorsMarks(request, context);
+  const anywhere = isOperator && !(isTheirs && isDeepStrictEqual(marksOf(request.oldObject), marksOf(request.object))) ? [operatorElsewhere(`${request.user} changes more of a pod's status than ${free.join(' and ')}`)] : operatorsMarks(request, context);
   const changed = [...(await changeGuards(request, context)), ...anywhere];
   if (changed.length === 0 && isTheirs) return null;
   const enforcement = await enforcementOf(request.namespace, context);

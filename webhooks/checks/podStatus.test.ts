@@ -1,12 +1,12 @@
 // Who may write what by pods/status.
 import { expect, it } from 'vitest';
-import { RUNTIME_LABELS } from '../../api/labels.js';
+import { CONNECTED_GATE, RUNTIME_LABELS } from '../../api/labels.js';
 import type { KubeObject } from '../admission/review.js';
 import { testContext, testPod, testRequest } from '../testing/samples.js';
 import { checkPodStatus } from './pod.js';
 
 const gated = (conditions: string[], labels: Record<string, string> = {}): KubeObject => ({
-  ...testPod({ metadata: { name: 'cart', labels }, spec: { containers: [], readinessGates: ['example.org/in-service', 'InPlaceUpdateReady', 'Ready'].map((conditionType) => ({ conditionType })) } }),
+  ...testPod({ metadata: { name: 'cart', labels }, spec: { containers: [], readinessGates: ['example.org/in-service', 'InPlaceUpdateReady', 'Ready', CONNECTED_GATE].map((conditionType) => ({ conditionType })) } }),
   status: { conditions: conditions.map((type) => ({ type, status: 'True' })) },
 });
 
@@ -16,6 +16,8 @@ it.each<[string, KubeObject, string, string[] | null]>([
   ['the one by which Kueue marks what it is about to delete', gated(['TerminationTarget']), 'kueue', null],
   ['any other', gated(['example.org/other']), 'kueue', ['StatusEditedByHand']],
   ['a condition of Kubernetes’ own, whatever the pod says', gated(['Ready']), 'balancer', ['StatusEditedByHand']],
+  ['our own gate by the operator', gated([CONNECTED_GATE]), 'operator', null],
+  ['another gate by the operator', gated(['example.org/in-service']), 'operator', ['StatusEditedByHand', 'OperatorElsewhere']],
   ['a label by which a pod is cut off', gated([], { [RUNTIME_LABELS.cut]: 'x' }), 'eve', ['StatusEditedByHand', 'OperatorLabel']],
   ['the same by the operator', gated([], { [RUNTIME_LABELS.cut]: 'x' }), 'operator', ['StatusEditedByHand', 'OperatorElsewhere']],
   ['a class, even by the operator', gated([], { 'enc.metanode.io/data-classification': 'Public' }), 'operator', ['StatusEditedByHand', 'ChangedAfterAdmission', 'OperatorElsewhere']],
