@@ -1,8 +1,10 @@
 // Whose signatures a PolicyException still lacks before the ledger takes it, for a person who applies it.
-import type { ExceptionApproval, PolicyExceptionSpec } from '../api/index.js';
+import type { ExceptionApproval, ExceptionTarget, PolicyExceptionSpec } from '../api/index.js';
 import { approversOf } from './exceptions.js';
 import { timeFault } from './exceptionTime.js';
 import type { PolicySet } from './types.js';
+
+const memberOf = (set: PolicySet, { kind, name }: ExceptionTarget) => (kind === 'BisoPolicy' ? set.policies : set.rules).find((member) => member.name === name);
 
 function missing(spec: PolicyExceptionSpec, of: string, approval: ExceptionApproval | undefined, without: string, so: string): string | undefined {
   if (!approval) return `${of} ${without}; ${so}`;
@@ -21,7 +23,7 @@ export function missingApprovals(set: PolicySet, spec: PolicyExceptionSpec, so =
     return [missing(spec, `EncCluster ${cluster}`, found.spec.breakGlass, 'was registered without spec.breakGlass', so)].filter((text) => text !== undefined);
   }
   return (spec.targets ?? []).flatMap(({ kind, name, rules = [] }) => {
-    const found = (kind === 'BisoPolicy' ? set.policies : set.rules).find((member) => member.name === name);
+    const found = memberOf(set, { kind, name });
     if (!found) return [`${kind} ${name} is not in force; ${so}`];
     const known = 'rules' in found.spec ? found.spec.rules.map((rule) => rule.name) : [];
     const unknown = rules.find((rule) => !known.includes(rule));
@@ -33,7 +35,10 @@ export function missingApprovals(set: PolicySet, spec: PolicyExceptionSpec, so =
 /** What is left of an exception without the approvals of these keys; undefined when that counts for none of its targets. */
 export function leftWithout(set: PolicySet, spec: PolicyExceptionSpec, withdrawn: readonly { publicKey: string }[]): PolicyExceptionSpec | undefined {
   const left = { ...spec, approvals: spec.approvals.filter((given) => !withdrawn.some(({ publicKey }) => publicKey === given.publicKey)) };
-  return missingApprovals(set, left).length < Math.max(1, spec.targets.length) ? left : undefined;
+  const asked = spec.breakGlass
+    ? [set.clusters.find(({ name }) => name === spec.breakGlass!.cluster)?.spec.breakGlass]
+    : spec.targets.map((target) => memberOf(set, target)?.spec.exceptionApproval);
+  return asked.some((approval) => approversOf(left, approval)) ? left : undefined;
 }
 
 /** The same as missingApprovals, after what is wrong with its end if it is applied at `time`. */

@@ -1,11 +1,12 @@
 // Approvers' signatures under a PolicyException: made with an approver's key, and checked one by one.
-import { EXCEPTION_SIGNATURE_DOMAIN, exceptionSubject } from '../../api/exceptionSubject.js';
+import { EXCEPTION_SIGNATURE_DOMAIN, exceptionSubject, forOtherChain } from '../../api/exceptionSubject.js';
 import type { FieldError } from '../../api/fieldError.js';
 import type { PolicyExceptionSpec } from '../../api/index.js';
 import { sha256OfJson } from '../../crypto/canonicalJson.js';
 import { signEd25519, verifyEd25519 } from '../../crypto/ed25519.js';
 import { concatBytes, fromHex, isHex, toHex, utf8 } from '../../crypto/encoding.js';
 import type { AccountKey } from './keyFile.js';
+import { withdrawalErrors } from './withdrawals.js';
 
 const TAG = concatBytes(utf8(EXCEPTION_SIGNATURE_DOMAIN), Uint8Array.of(0));
 const SIGNATURE_BYTES = 64;
@@ -28,4 +29,15 @@ export function exceptionSignatureErrors(name: string, spec: PolicyExceptionSpec
     const cure = 'have its owner sign this name and text (kubectl enc exception sign)';
     return [{ path: `spec.approvals[${index}].signature`, value: signature, message: `is not the signature of ${publicKey} under this exception`, cure }];
   });
+}
+
+/** The same, and what keeps it from that chain with the rules of that version. */
+export function exceptionErrorsOn({ chainId, protocol }: { chainId: string; protocol: number }, name: string, spec: PolicyExceptionSpec): FieldError[] {
+  const tooNew = (['chainId', 'withdrawals'] as const).filter((member) => protocol < 2 && spec[member] !== undefined);
+  return [
+    ...tooNew.map((member) => ({ path: `spec.${member}`, value: spec[member], message: 'needs protocol version 2, which is not in force', cure: 'vote for that first; until then, an exception ends by being deleted' })),
+    ...forOtherChain(spec, chainId),
+    ...exceptionSignatureErrors(name, spec),
+    ...withdrawalErrors(chainId, name, spec),
+  ];
 }

@@ -37,7 +37,7 @@ export function addDiffPolicyCommand(program: Command, print: Print): void {
     const networks: Networks = new Map(live.encClusters?.map(network));
     const { impact, pods, refused } = await withChain(flags, async ({ client }) => {
       const [before, now] = [client.policySet(), client.head().timestamp];
-      const wanted = flags.remove ? without(before, manifests.filter(isPolicy)) : policiesOf(manifests, before);
+      const wanted = flags.remove ? without(before, manifests.filter(isPolicy)) : policiesOf(manifests, before, client.chainId);
       unapproved(before, wanted, now).forEach(warn);
       const running = await readRunning(client, live, warn);
       const after = withApproved(before, wanted, now);

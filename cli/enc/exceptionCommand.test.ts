@@ -85,11 +85,19 @@ describe('kubectl enc exception withdraw', () => {
     const { at, keys } = prepared();
     for (const key of ['dpo', 'ciso']) await sign(at('exception.yaml'), '--key', at(key), '-o', at('exception.yaml'));
     warnings.length = 0;
-    for (let times = 0; times < 2; times++) expect((await withdraw(at, 'exception.yaml', 'dpo')).text).toMatch(/on chain enc-test\n.*it counts once that is applied/);
+    for (let times = 0; times < 2; times++) expect((await withdraw(at, 'exception.yaml', 'dpo')).text).toMatch(/on chain enc-test\n.*look for this key in: kubectl enc receipts/);
     const { metadata, spec } = parse(readFileSync(at('exception.yaml'), 'utf8')) as PolicyException;
     expect(spec).toMatchObject({ approvals: [{ publicKey: keys[1]!.publicKey }], withdrawals: [{ publicKey: keys[0]!.publicKey }] });
     expect([...exceptionSignatureErrors(metadata.name, spec), ...withdrawalErrors('enc-test', metadata.name, spec), ...warnings]).toEqual([]);
     expect(await sign(at('exception.yaml'), '--key', at('dpo'))).toMatchObject({ exitCode: 2, text: expect.stringContaining('sign an exception of another name') as string });
+  });
+
+  it.each([[[]], [['--sender', 'any.key']]])('refuses the genesis of another chain than the exception names, with %j', async (more) => {
+    const { at } = prepared();
+    const exception = sample('PolicyException');
+    const file = path.join(temporaryFolder({ signed: stringify({ ...exception, spec: { ...exception.spec, chainId: 'production' } }) }), 'signed');
+    const answer = await runEnc(addExceptionCommand, ['exception', 'withdraw', file, '--key', at('dpo'), '--genesis', at('genesis.json'), ...more]);
+    expect(answer).toMatchObject({ exitCode: 2, text: expect.stringMatching(/spec\.chainId.*is not this chain, enc-test.*--genesis/) as string });
   });
 
   it('warns of a key that has not signed the file', async () => {

@@ -1,7 +1,10 @@
 // kubectl enc exception: an approver gives its approval of a PolicyException or takes it back, wherever the approver keeps its key.
+import { statSync } from 'node:fs';
 import { Option, type Command } from 'commander';
 import { withDefaults } from '../../api/defaults.js';
 import { HOUR_MS } from '../../api/durations.js';
+import { forOtherChain } from '../../api/exceptionSubject.js';
+import { formatFieldErrors } from '../../api/fieldError.js';
 import { OBJECT_NAME } from '../../api/validate/labelSyntax.js';
 import { exceptionHash, signException } from '../../chain/client/exceptionSignatures.js';
 import { loadKeyFile } from '../../chain/client/keyFile.js';
@@ -59,22 +62,33 @@ function sign(file: string, { key, output }: { key: string; output?: string }, p
   return writeObjectFile(source, output, { print, line: [`${pair.publicKey} signed PolicyException ${name}, hash ${exceptionHash(name, spec)}, until ${spec.expiresAt}`, ...asRead({ targets: spec.targets, breakGlass: spec.breakGlass, scope: spec.scope, chainId: spec.chainId }), `written to ${output}`].join('\n') });
 }
 
+/** A withdrawal for another chain than the exception's would leave that as it is. */
+function readFor(chainId: string, file: string): ReturnType<typeof readException> {
+  const read = readException(file);
+  const errors = forOtherChain(read.spec, chainId);
+  if (errors.length > 0) throw new CliError(`${file}: ${formatFieldErrors(errors.map((error) => ({ ...error, cure: "name that chain's --genesis" })))}`);
+  return read;
+}
+
 function withdraw(file: string, flags: WithdrawFlags, print: Print): Promise<void> {
-  const { source, name, spec: { approvals, withdrawals = [] } } = readException(file);
   const { chainId } = readGenesis(flags);
+  const { source, name, spec: { approvals, withdrawals = [] } } = readFor(chainId, file);
   const withdrawal = signWithdrawal(chainId, name, loadKeyFile(flags.key));
   const isOthers = ({ publicKey }: { publicKey: string }) => publicKey !== withdrawal.publicKey;
   if ([...approvals, ...withdrawals].every(isOthers)) warn(`${file} has no approval of this key; is it the one that signed?`);
   const { document } = source;
   document.setIn(['spec', 'approvals'], document.createNode(approvals.filter(isOthers)));
   document.setIn(['spec', 'withdrawals'], document.createNode([...withdrawals.filter(isOthers), withdrawal]));
-  const line = `${withdrawal.publicKey} withdraws its approval of PolicyException ${name} on chain ${chainId}\nwritten to ${flags.output}; it counts once that is applied`;
+  const line = `${withdrawal.publicKey} withdraws its approval of PolicyException ${name} on chain ${chainId}\nwritten to ${flags.output}; apply that, and look for this key in: kubectl enc receipts --for policyexception/${name}`;
   return writeObjectFile(source, flags.output, { print, line });
 }
 
 async function sendWithdrawal(given: string, flags: WithdrawFlags, sender: string, print: Print): Promise<void> {
+  const { chainId } = readGenesis(flags);
   // A file's name can be an object's, too.
-  const name = OBJECT_NAME.test(given) && !/\.(ya?ml|json)$/.test(given) ? given : readException(given).name;
-  const withdrawal = signWithdrawal(readGenesis(flags).chainId, name, loadKeyFile(flags.key));
-  tell(print, await submit({ ...flags, key: sender }, 'exception.withdraw', { name, ...withdrawal }));
+  const isFile = !OBJECT_NAME.test(given) || /\.(ya?ml|json)$/.test(given) || statSync(given, { throwIfNoEntry: false })?.isFile();
+  const name = isFile ? readFor(chainId, given).name : given;
+  const result = await submit({ ...flags, key: sender }, 'exception.withdraw', { name, ...signWithdrawal(chainId, name, loadKeyFile(flags.key)) });
+  tell(print, result);
+  if ((result.details as { wasInForce?: boolean } | undefined)?.wasInForce === false) warn(`no PolicyException ${name} with this approval was in force; if one was to end, see its name in kubectl enc status`);
 }

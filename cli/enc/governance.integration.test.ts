@@ -84,6 +84,7 @@ describe('an approver without an account', () => {
     const withdraw = (given: string, signer = approver) => enc('exception', 'withdraw', given, '--key', signer, '--sender', key('webhook'));
     expect(withdraw('legacy', key('operator'))).toMatchObject({ code: 1, stderr: expect.stringContaining('NotApprover') as string });
     expect(withdraw('legacy.yaml')).toMatchObject({ code: 2, stderr: expect.stringContaining('there is no such file') as string });
+    expect(withdraw('legasy')).toMatchObject({ code: 0, stderr: expect.stringContaining('no PolicyException legasy with this approval was in force') as string });
     expect(withdraw('legacy')).toMatchObject({ code: 0, stdout: expect.stringMatching(/^ApprovalWithdrawn: .* it has ended\nreceipt /) as string });
     expect(await put()).toBe('Withdrawn');
     await client.stop();

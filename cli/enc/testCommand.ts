@@ -43,7 +43,7 @@ export function addTestCommand(program: Command, print: Print): void {
   clusterOptions(chainOptions(command)).action(async (files: string[], flags: Flags) => {
     const manifests = readManifests('FILE', files);
     const chain = flags.policies ? undefined : await inForce(flags, policiesOf(manifests).agreements);
-    const wanted = policiesOf([...(flags.policies ? readPolicies(flags.policies) : []), ...manifests], chain?.set);
+    const wanted = policiesOf([...(flags.policies ? readPolicies(flags.policies) : []), ...manifests], chain?.set, chain?.chainId);
     const { set, remarks, refused } = taken(chain?.set, wanted, appliedAt(flags));
     warningsOf(manifests, set).forEach(warn);
     const { namespace, labels } = chain ? await surroundingsOf(manifests, flags) : without(flags);
@@ -108,8 +108,8 @@ async function withEnded(client: ChainClient, given: PolicySet['agreements']): P
   return { ...set, agreements: [...set.agreements, ...ended.flat()] };
 }
 
-const inForce = (flags: Flags, given: PolicySet['agreements']): Promise<{ set: PolicySet; nodes: NodeFacts[] }> =>
-  withChain(flags, async ({ client }) => ({ set: await withEnded(client, given), nodes: (await client.listState<NodeRecord>(stateKeys.node(''))).map(({ value }) => value) })).catch(withoutChain);
+const inForce = (flags: Flags, given: PolicySet['agreements']): Promise<{ chainId: string; set: PolicySet; nodes: NodeFacts[] }> =>
+  withChain(flags, async ({ client }) => ({ chainId: client.chainId, set: await withEnded(client, given), nodes: (await client.listState<NodeRecord>(stateKeys.node(''))).map(({ value }) => value) })).catch(withoutChain);
 
 /** Who has named none may have none. */
 function withoutChain(cause: unknown): never {

@@ -30,7 +30,7 @@ export class Rivals {
   }
 
   applied({ metadata: { uid = '' } }: PolicyObject, { results }: Outcome): void {
-    const [pair, put] = [this.#met.get(uid), results.find(({ outcome }) => outcome === 'applied')];
-    if (pair !== undefined && put) this.#displaced.set(pair, put.height);
+    const [pair, put] = [this.#met.get(uid), results[0]];
+    if (pair !== undefined && put?.outcome === 'applied') this.#displaced.set(pair, put.height);
   }
 }

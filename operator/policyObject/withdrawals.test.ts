@@ -23,7 +23,7 @@ const signed = exceptionPut('legacy', {}, SIGNERS);
 let client: MemoryChain;
 beforeEach(() => {
   const ledger = new TestChain(testGenesis({ protocol: 2 }));
-  const exceptionApproval = { approvers: SIGNERS.map((name) => ({ name, publicKey: keyOf(name).publicKey })), required: 1 };
+  const exceptionApproval = { approvers: [...SIGNERS, 'ceo'].map((name) => ({ name, publicKey: keyOf(name).publicKey })), required: 1 };
   ledger.run('operator', 'policy.put', policyPut(undefined, { spec: { ...policyPut().spec, exceptionApproval } }));
   ledger.run('operator', 'exception.put', signed);
   client = new MemoryChain(ledger);
@@ -31,8 +31,8 @@ beforeEach(() => {
 const approvalsInForce = () => client.policySet().exceptions?.map(({ spec }) => spec.approvals.length);
 
 /** Gives what waits for the condition `Accepted` of the object. */
-async function operate(generation: number, spec: PolicyExceptionSpec) {
-  const object = { ...sample('PolicyException'), metadata: { name: signed.name, uid: signed.uid, generation, resourceVersion: '1', finalizers: [FINALIZER] }, spec };
+async function operate(generation: number, spec: PolicyExceptionSpec, uid = signed.uid) {
+  const object = { ...sample('PolicyException'), metadata: { name: signed.name, uid, generation, resourceVersion: '1', finalizers: [FINALIZER] }, spec };
   let status: PolicyException['status'];
   const api = clusterOf({ [RESOURCES.PolicyException.collection]: object }, (path, written) => (status = path.includes('policyexceptions') ? (written as PolicyException).status : status));
   const [logger, metrics] = [silentLogger(), createMetrics()];
@@ -47,7 +47,7 @@ it('tells of an approval that was withdrawn past the cluster, and does not put i
   const says = await operate(1, signed.spec);
   await says('Finalised', /generation 1/);
   client.commit([client.ledger.sign('bank', 'exception.withdraw', exceptionWithdraw('legacy', 'dpo'), { operationId: randomUUID() })]);
-  await says('Withdrawn', /^spec\.approvals\[0\] .* leave it out, .* counts without it$/);
+  await says('Withdrawn', /^spec\.approvals\[0\] .* leave it out, .* counts without that approval$/);
   expect(approvalsInForce()).toEqual([1]);
 });
 
@@ -59,5 +59,18 @@ it.each([
   const says = await operate(2, { ...signed.spec, approvals: signed.spec.approvals.slice(keys.length), withdrawals });
   await says(reason, message);
   expect(approvalsInForce()).toEqual(left);
-  expect(client.statements().filter(({ code }) => code === 'ApprovalWithdrawn')).toHaveLength(keys.length);
+  expect(client.statements().filter(({ reason }) => reason.includes('approves no PolicyException'))).toHaveLength(keys.length);
+});
+
+it('replaces the approvers in one edit without a gap', async () => {
+  const withdrawals = SIGNERS.map((name) => signWithdrawal(client.chainId, signed.name, keyOf(name)));
+  const says = await operate(2, exceptionPut('legacy', { withdrawals }, ['ceo']).spec);
+  await says('Finalised', /generation 2/);
+  expect(client.statements().flatMap(({ operationType, code }) => (operationType.startsWith('exception.') ? code : []))).toEqual(['Registered', 'Updated', 'Unchanged', 'Unchanged']);
+});
+
+it('does not take a withdrawal for having taken the place of a former object', async () => {
+  const says = await operate(1, { ...signed.spec, approvals: [], withdrawals: [signWithdrawal(client.chainId, signed.name, keyOf('dpo'))] }, 'anew');
+  await vi.waitFor(() => expect(client.statements().filter(({ operationType }) => operationType === 'reconcile.report')).toHaveLength(2), 10_000);
+  await says('NotApproved', /of a former object of this name stays in force/);
 });

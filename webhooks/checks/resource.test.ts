@@ -107,6 +107,7 @@ describe('checkResource', () => {
     ],
     ['TrafficRule', 'a parameter that is named as a member of every object', { ...yellow, obligations: [{ type: 'encrypt', parameters: { constructor: 'x' } }] }, /spec\.obligations\[0\]\.parameters: "constructor" cannot be the name of a parameter/],
     ['EncCluster', 'nodes of a region as the cloud calls it, which it would never have', { ...clusterSpec, nodeSelector: { matchLabels: { 'topology.kubernetes.io/region': 'eu-west-1' } } }, /spec\.nodeSelector: "eu-west-1" is no region that a node can commit.*use one of US, EU, APAC/],
+    ['PolicyException', 'withdrawals under protocol version 1, which would leave it in force', { ...sample('PolicyException').spec, withdrawals: [] }, /spec\.withdrawals.*needs protocol version 2.*ends by being deleted/],
     ['Workload', 'an unknown cluster', workload({ clusterRef: 'mars' }), /EncCluster "mars", which is not registered/],
     [
       'Workload',

@@ -2,7 +2,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { otherChain, otherThanAgreed } from '../../api/agreementSubject.js';
 import { withDefaults } from '../../api/defaults.js';
-import { forOtherChain } from '../../api/exceptionSubject.js';
 import { showValue, type FieldError } from '../../api/fieldError.js';
 import type { Agreement, BisoPolicy, Dispute, EncCluster, PolicyException, Proposal, Resource, TrafficRule, Workload } from '../../api/index.js';
 import { ANNOTATIONS, FINALIZER, LABELS, SCHEDULER_NAME, type Kind } from '../../api/labels.js';
@@ -11,10 +10,9 @@ import { nameErrors } from '../../api/validate/labelSyntax.js';
 import { withoutNulls } from '../../api/withoutNulls.js';
 import { verifyAgreementSignatures } from '../../chain/client/agreementSignatures.js';
 import { disputeSignatureErrors } from '../../chain/client/disputeObject.js';
-import { exceptionSignatureErrors } from '../../chain/client/exceptionSignatures.js';
+import { exceptionErrorsOn } from '../../chain/client/exceptionSignatures.js';
 import { hashOfJson } from '../../chain/client/hashOfJson.js';
 import { proposalSignatureErrors } from '../../chain/client/proposalObject.js';
-import { withdrawalErrors } from '../../chain/client/withdrawals.js';
 import { appliedErrors } from '../../policy/appliedErrors.js';
 import { policyWarnings, ruleWarnings } from '../../policy/appliedWarnings.js';
 import { foreignRegions } from '../../policy/contradictions.js';
@@ -24,7 +22,7 @@ import { leftWithout, whyNotTaken } from '../../policy/missingApprovals.js';
 import { unknownParameters, validateApplied } from '../../policy/obligationParameters.js';
 import type { PodLike } from '../../policy/pod/podLike.js';
 import { readTemplate } from '../../policy/pod/readTemplate.js';
-import type { AdmissionFacts, PolicySet, Violation } from '../../policy/types.js';
+import { protocolOf, type AdmissionFacts, type PolicySet, type Violation } from '../../policy/types.js';
 import { guard } from '../../policy/violation.js';
 import { notEnforced, workloadGuards } from '../../policy/workloadGuards.js';
 import type { AdmissionRequest } from '../admission/review.js';
@@ -53,10 +51,8 @@ function meaningErrors(resource: Resource, old: Resource | undefined, { client }
       return appliedErrors(resource as BisoPolicy | TrafficRule, client.policySet());
     case 'Agreement':
       return [...otherChain((resource as Agreement).spec.terms, chainId), ...verifyAgreementSignatures((resource as Agreement).spec).errors]; // missing ones leave a draft
-    case 'PolicyException': {
-      const { metadata: { name = '' }, spec } = resource as PolicyException;
-      return [...forOtherChain(spec, chainId), ...exceptionSignatureErrors(name, spec), ...withdrawalErrors(chainId, name, spec)];
-    }
+    case 'PolicyException':
+      return exceptionErrorsOn({ chainId, protocol: protocolOf(client.policySet()) }, resource.metadata.name ?? '', (resource as PolicyException).spec);
     case 'Proposal':
       return [...proposedErrors(resource as Proposal, old as Proposal | undefined), ...proposalSignatureErrors(chainId, (resource as Proposal).spec)];
     case 'Dispute':

@@ -1,5 +1,4 @@
 // Puts and removes the members of the policy set that one account keeps: clusters, policies, rules and exceptions.
-import { forOtherChain } from '../../../api/exceptionSubject.js';
 import type { FieldError } from '../../../api/fieldError.js';
 import { formatFieldErrors } from '../../../api/fieldError.js';
 import type { EncClusterSpec, PolicyExceptionSpec, ResourceByKind } from '../../../api/index.js';
@@ -10,7 +9,7 @@ import { sha256OfJson } from '../../../crypto/canonicalJson.js';
 import { validateBisoPolicy, validateTrafficRule } from '../../../policy/validatePolicy.js';
 import { governanceKeys, type PolicyChange } from '../../governanceTypes.js';
 import type { PolicySetMember, WorkloadRecord } from '../../types.js';
-import { exceptionSignatureErrors } from '../../client/exceptionSignatures.js';
+import { exceptionErrorsOn } from '../../client/exceptionSignatures.js';
 import { requiringAgreement } from '../agreements/requiredPolicies.js';
 import { firstDifference } from '../firstDifference.js';
 import { Refusal } from '../ledgerError.js';
@@ -21,7 +20,7 @@ import type { Overlay } from '../state.js';
 import { mustBeApproved } from './exceptionRules.js';
 import { currentMembers, findMember, putMember, removeMember, specAt } from './policySet.js';
 import { mustBeAffordable } from './setCost.js';
-import { mustNotBeWithdrawn } from './withdrawals.js';
+import { heedingWithdrawals } from './withdrawals.js';
 
 type Kind = 'EncCluster' | 'BisoPolicy' | 'TrafficRule' | 'PolicyException';
 type PutType = 'cluster.put' | 'policy.put' | 'rule.put' | 'exception.put';
@@ -93,7 +92,6 @@ function put<K extends Kind>(kind: K, rules: KindRules<K>): OperationKind<PutTyp
     mustNotBeRemoved(kind, operation);
     const { payload, state, block } = operation;
     const { name, uid, generation, spec } = payload as Put<K>;
-    if (kind === 'PolicyException') mustNotBeWithdrawn(state, name, spec as PolicyExceptionSpec);
     const hash = sha256OfJson(spec);
     const existing = findMember(state, kind, name);
     const isOwn = existing?.uid === uid;
@@ -154,7 +152,7 @@ function remove(kind: Kind, { mayRemove }: Pick<KindRules<never>, 'mayRemove'>):
 }
 
 const exceptionRules: KindRules<'PolicyException'> = {
-  faults: (spec, name, _protocol, chainId) => [...forOtherChain(spec, chainId), ...exceptionSignatureErrors(name, spec)],
+  faults: (spec, name, protocol, chainId) => exceptionErrorsOn({ chainId, protocol }, name, spec),
   mayPut: (state, payload, _existing, timestamp) => mustBeApproved(state, timestamp, payload),
 };
 
@@ -205,6 +203,6 @@ export const policySetOperations: OperationTable<PutType | RemoveType> = {
   'policy.remove': remove('BisoPolicy', policyRules),
   'rule.put': put('TrafficRule', trafficRules),
   'rule.remove': remove('TrafficRule', {}),
-  'exception.put': put('PolicyException', exceptionRules),
+  'exception.put': heedingWithdrawals(put('PolicyException', exceptionRules)),
   'exception.remove': remove('PolicyException', {}),
 };

@@ -1,5 +1,6 @@
 import { beforeEach, expect, it } from 'vitest';
 import { evaluate } from '../../../policy/evaluate.js';
+import { signWithdrawal } from '../../client/withdrawals.js';
 import { stateKeys, type Payloads, type PolicySetPointer } from '../../types.js';
 import { clusterPut, exceptionPut, exceptionWithdraw, podFacts, policyPut, rulePut, uidOf } from '../testing/samplePayloads.js';
 import { TestChain } from '../testing/testChain.js';
@@ -39,8 +40,26 @@ it('goes on without a gap while the others are enough, and verdicts name only th
   put(signedBy(...APPROVERS));
   expect(withdraw('dpo')).toMatchObject({ details: { ended: false } });
   expect(verdict()).toMatchObject({ decision: 'allow', exceptions: [{ approvers: ['ciso', 'ceo'] }] });
-  expect(put(signedBy(...APPROVERS))).toMatchObject({ code: 'Withdrawn', reason: expect.stringContaining('in force under this name counts without it') as string });
+  expect(put(signedBy(...APPROVERS))).toMatchObject({ code: 'Withdrawn' });
   expect(put({ ...signedBy('ciso', 'ceo'), generation: 2 }).code).toBe('Updated');
+});
+
+it('stays for the rules that are left of those it names', () => {
+  const { spec } = policyPut();
+  const withRules = (generation: number, ...more: string[]) =>
+    chain.run('operator', 'policy.put', policyPut(undefined, { generation, spec: { ...spec, exceptionApproval: approval(2), rules: [...spec.rules, ...more.map((name) => ({ ...spec.rules[0]!, name }))] } }));
+  withRules(2, 'dropped');
+  put(exceptionPut('legacy', { targets: [{ ...SOVEREIGNTY, rules: [...SOVEREIGNTY.rules, 'dropped'] }] }, APPROVERS));
+  withRules(3);
+  expect([withdraw('dpo').details, verdict().decision]).toMatchObject([{ ended: false }, 'allow']);
+});
+
+it('counts where an exception that is taken lists it, and none is taken with a false one', () => {
+  const listing = (chainId: string) => ({ ...exceptionPut('legacy', { withdrawals: [signWithdrawal(chainId, 'legacy', keyOf('dpo'))] }, ['ciso', 'ceo']), generation: 2 });
+  put(signedBy('dpo', 'ciso'));
+  expect(put(listing('staging'))).toMatchObject({ code: 'InvalidSpec', reason: expect.stringContaining('spec.withdrawals[0].signature') as string });
+  expect(put(listing(chain.genesis.chainId))).toMatchObject({ code: 'Updated', reason: expect.stringContaining(`${keyOf('dpo').publicKey} approves no PolicyException legacy`) as string });
+  expect(put({ ...signedBy('dpo', 'ciso'), generation: 3 }).code).toBe('Withdrawn');
 });
 
 it('stays only for the targets that ask for fewer', () => {

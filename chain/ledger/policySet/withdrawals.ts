@@ -3,54 +3,66 @@ import type { PolicyExceptionSpec } from '../../../api/index.js';
 import { leftWithout } from '../../../policy/missingApprovals.js';
 import type { PolicySet } from '../../../policy/types.js';
 import { isWithdrawal } from '../../client/withdrawals.js';
-import { stateKeys, type PolicySetPointer } from '../../types.js';
 import { Refusal } from '../ledgerError.js';
-import { applied, type Effect, type Operation, type OperationTable } from '../operation.js';
+import { applied, type Effect, type Operation, type OperationKind, type OperationTable } from '../operation.js';
 import type { Overlay } from '../state.js';
-import { findMember, policySetAt, putMember, removeMember } from './policySet.js';
+import { findMember, putMember, removeMember, specAt } from './policySet.js';
 
 /** Kept for good: an approval may be signed for any date. */
 interface WithdrawalRecord {
   receiptId: string;
 }
 const keyOf = (name: string, publicKey: string): string => `withdrawn/${name}/${publicKey}`;
+const recordOf = (state: Overlay, name: string, publicKey: string) => state.read<WithdrawalRecord>(keyOf(name, publicKey));
 
-/** Throws Refusal 'Withdrawn'. */
-export function mustNotBeWithdrawn(state: Overlay, name: string, { approvals }: PolicyExceptionSpec): void {
-  for (const [index, { publicKey }] of approvals.entries()) {
-    const record = state.read<WithdrawalRecord>(keyOf(name, publicKey));
-    if (!record) continue;
-    const kept = findMember(state, 'PolicyException', name) ? '. What is in force under this name counts without it' : '';
-    throw new Refusal('Withdrawn', `spec.approvals[${index}] of PolicyException ${name} was withdrawn (receipt ${record.receiptId}); leave it out, or have an exception of another name approved${kept}`);
-  }
+/** Gives the words for the receipt. */
+function record({ id, state, block }: Pick<Operation, 'id' | 'state' | 'block'>, name: string, publicKey: string): string {
+  state.write(keyOf(name, publicKey), { receiptId: id } satisfies WithdrawalRecord);
+  return `${publicKey} approves no PolicyException ${name} on chain "${block.genesis.chainId}" any more`;
 }
+
+/** `put` refuses what was withdrawn, and what it takes has its own withdrawals count: so one edit replaces an approver without a gap. */
+export const heedingWithdrawals = (put: OperationKind<'exception.put'>): OperationKind<'exception.put'> => ({
+  ...put,
+  execute(operation) {
+    const { state, payload: { name, spec: { approvals, withdrawals = [] } } } = operation;
+    for (const [index, { publicKey }] of approvals.entries()) {
+      const known = recordOf(state, name, publicKey);
+      const cure = 'leave it out, or have an exception of another name approved. If one of this name is in force, it counts without that approval';
+      if (known) throw new Refusal('Withdrawn', `spec.approvals[${index}] of PolicyException ${name} was withdrawn (receipt ${known.receiptId}); ${cure}`);
+    }
+    const effect = put.execute(operation);
+    const done = withdrawals.flatMap(({ publicKey }) => (recordOf(state, name, publicKey) ? [] : record(operation, name, publicKey)));
+    return { ...effect, reason: [effect.reason, ...done].join('; ') };
+  },
+});
 
 function isApprover({ clusters, policies, rules }: PolicySet, publicKey: string): boolean {
   const approvals = [...clusters.map(({ spec }) => spec.breakGlass), ...[...policies, ...rules].map(({ spec }) => spec.exceptionApproval)];
   return approvals.some((approval) => approval?.approvers.some((approver) => approver.publicKey === publicKey));
 }
 
-function withdraw({ id, payload, roles, state, block }: Operation<'exception.withdraw'>): Effect {
+function withdraw(operation: Operation<'exception.withdraw'>): Effect {
+  const { payload, roles, state, block } = operation;
   const { name, publicKey } = payload;
   const { chainId } = block.genesis;
   if (!isWithdrawal(chainId, name, payload)) throw new Refusal('BadWithdrawal', `signature is not by ${publicKey} for the name ${name} on chain "${chainId}"; sign it again (kubectl enc exception withdraw)`);
-  const known = state.read<WithdrawalRecord>(keyOf(name, publicKey));
-  if (known) return applied('Unchanged', `${publicKey} had withdrawn its approval of PolicyException ${name} already (receipt ${known.receiptId})`);
-  // With what this block has changed so far: an exception that it has just put is not to slip through.
-  const set = policySetAt(state, state.read<PolicySetPointer>(stateKeys.currentPolicySet)!.policyHeight)!;
-  const held = set.exceptions?.find((one) => one.name === name && one.spec.approvals.some((given) => given.publicKey === publicKey));
-  // Or any account could have records kept for keys that it makes up.
-  if (!held && !roles.includes('operator') && !isApprover(set, publicKey))
-    throw new Refusal('NotApprover', `no policy, rule or EncCluster in force names ${publicKey} as an approver; use the key that signed the exception`);
-  state.write(keyOf(name, publicKey), { receiptId: id } satisfies WithdrawalRecord);
-  const done = `${publicKey} approves no PolicyException ${name} any more`;
-  if (!held) return applied('ApprovalWithdrawn', `${done}; none in force had its signature`, { publicKey });
-  const member = findMember(state, 'PolicyException', name)!;
-  const left = leftWithout(set, held.spec, [payload]);
+  const known = recordOf(state, name, publicKey);
+  if (known) return applied('Unchanged', `${publicKey} had withdrawn its approval of PolicyException ${name} on chain "${chainId}" already (receipt ${known.receiptId})`);
+  // Not of the block's policy set: one that this block has just put is not to slip through.
+  const member = findMember(state, 'PolicyException', name);
+  const held = member && specAt<PolicyExceptionSpec>(state, member.hash);
+  if (!member || !held?.approvals.some((given) => given.publicKey === publicKey)) {
+    // Or any account could have records kept for keys that it makes up.
+    if (!roles.includes('operator') && !isApprover(block.policy.set, publicKey))
+      throw new Refusal('NotApprover', `no policy, rule or EncCluster in force names ${publicKey} as an approver, so nothing was withdrawn; if this is the key that signed, send it again once one does`);
+    return applied('ApprovalWithdrawn', `${record(operation, name, publicKey)}; none in force had its signature`, { publicKey, wasInForce: false });
+  }
+  const left = leftWithout(block.policy.set, held, [payload]);
   if (left) putMember(state, block, member, left);
   else removeMember(state, block, member);
-  const details = { publicKey, ended: !left, policyHeight: block.height };
-  return applied('ApprovalWithdrawn', `${done}; ${left ? 'it stays in force where the other approvals are enough' : 'it has ended'}`, details);
+  const details = { publicKey, wasInForce: true, ended: !left, policyHeight: block.height };
+  return applied('ApprovalWithdrawn', `${record(operation, name, publicKey)}; ${left ? 'it stays in force where the other approvals are enough' : 'it has ended'}`, details);
 }
 
 export const withdrawalOperations: OperationTable<'exception.withdraw'> = {

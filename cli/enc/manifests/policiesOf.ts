@@ -4,7 +4,7 @@ import type { Agreement, BisoPolicy, EncCluster, PolicyException, Resource, Reso
 import { API_VERSION, KINDS, type Kind } from '../../../api/labels.js';
 import { withDefaults } from '../../../api/defaults.js';
 import { agreementHash } from '../../../chain/client/agreementSignatures.js';
-import { exceptionSignatureErrors } from '../../../chain/client/exceptionSignatures.js';
+import { exceptionErrorsOn, exceptionSignatureErrors } from '../../../chain/client/exceptionSignatures.js';
 import { SUPPORTED_PROTOCOL } from '../../../chain/ledger/protocol/protocol.js';
 import { appliedErrors } from '../../../policy/appliedErrors.js';
 import { policyWarnings, ruleWarnings } from '../../../policy/appliedWarnings.js';
@@ -20,23 +20,25 @@ type PolicyKind = Exclude<Kind, 'Workload' | 'Proposal' | 'Dispute'>;
 export const isOurs = ({ apiVersion, kind }: Manifest): boolean => apiVersion === API_VERSION && (KINDS as readonly string[]).includes(kind);
 export const isPolicy = (manifest: Manifest) => isOurs(manifest) && !NO_POLICY.includes(manifest.kind);
 
-function meaningErrors(resource: Resource, base: PolicySet | undefined): FieldError[] {
+function meaningErrors(resource: Resource, base: PolicySet | undefined, chainId: string | undefined): FieldError[] {
   switch (resource.kind) {
     case 'BisoPolicy':
     case 'TrafficRule':
       return appliedErrors(resource as BisoPolicy | TrafficRule, base);
-    case 'PolicyException':
-      return exceptionSignatureErrors(resource.metadata.name, withDefaults('PolicyException', resource.spec as PolicyException['spec']));
+    case 'PolicyException': {
+      const [{ name }, spec] = [resource.metadata, withDefaults('PolicyException', resource.spec as PolicyException['spec'])];
+      return base && chainId !== undefined ? exceptionErrorsOn({ chainId, protocol: protocolOf(base) }, name, spec) : exceptionSignatureErrors(name, spec);
+    }
     default:
       return [];
   }
 }
 
 /** Throws CliError naming file, object and field. */
-export function mustBeValid(manifest: Manifest, base?: PolicySet): void {
+export function mustBeValid(manifest: Manifest, base?: PolicySet, chainId?: string): void {
   const resource = manifest as unknown as Resource;
   const shape = validateApplied(resource);
-  const errors = shape.length > 0 ? shape : meaningErrors(resource, base);
+  const errors = shape.length > 0 ? shape : meaningErrors(resource, base, chainId);
   if (errors.length > 0) throw new CliError(`${manifest.file}: ${manifest.kind} ${manifest.metadata.name}: ${formatFieldErrors(errors)}`);
 }
 
@@ -70,11 +72,11 @@ function asDeployed(agreement: Named<Agreement['spec']>, base: PolicySet | undef
   return base?.agreements.find(({ name, spec }) => name === agreement.name && agreementHash(spec) === hash) ?? { ...agreement, state: 'InForce', hash };
 }
 
-/** `base` with the objects of the files put in the place of those of their kind and name. Agreements that it has not count as in force within their dates. */
-export function policiesOf(manifests: readonly Manifest[], base?: PolicySet): PolicySet {
+/** `base`, of the chain with that id, with the objects of the files put in the place of those of their kind and name. Agreements that it has not count as in force within their dates. */
+export function policiesOf(manifests: readonly Manifest[], base?: PolicySet, chainId?: string): PolicySet {
   manifests.forEach(mustBeKnown);
   const ours = manifests.filter(isPolicy);
-  for (const manifest of ours) mustBeValid(manifest, base);
+  for (const manifest of ours) mustBeValid(manifest, base, chainId);
   const over = <T extends { name: string }>(before: readonly T[] | undefined, put: readonly T[]): T[] => [...(before ?? []).filter(({ name }) => !put.some((one) => one.name === name)), ...put];
   return {
     policyHeight: base?.policyHeight ?? 0,
