@@ -85,7 +85,7 @@ describe('kubectl enc exception withdraw', () => {
     const { at, keys } = prepared();
     for (const key of ['dpo', 'ciso']) await sign(at('exception.yaml'), '--key', at(key), '-o', at('exception.yaml'));
     warnings.length = 0;
-    for (let times = 0; times < 2; times++) expect((await withdraw(at, 'exception.yaml', 'dpo')).text).toMatch(/on chain enc-test\n.*look for this key in: kubectl enc receipts/);
+    for (let times = 0; times < 2; times++) expect((await withdraw(at, 'exception.yaml', 'dpo')).text).toMatch(/on chain enc-test\n.*it counts only when that is applied/);
     const { metadata, spec } = parse(readFileSync(at('exception.yaml'), 'utf8')) as PolicyException;
     expect(spec).toMatchObject({ approvals: [{ publicKey: keys[1]!.publicKey }], withdrawals: [{ publicKey: keys[0]!.publicKey }] });
     expect([...exceptionSignatureErrors(metadata.name, spec), ...withdrawalErrors('enc-test', metadata.name, spec), ...warnings]).toEqual([]);

@@ -79,7 +79,7 @@ function withdraw(file: string, flags: WithdrawFlags, print: Print): Promise<voi
   const { document } = source;
   document.setIn(['spec', 'approvals'], document.createNode(approvals.filter(isOthers)));
   document.setIn(['spec', 'withdrawals'], document.createNode([...withdrawals.filter(isOthers), withdrawal]));
-  const line = `${withdrawal.publicKey} withdraws its approval of PolicyException ${name} on chain ${chainId}\nwritten to ${flags.output}; apply that, and look for this key in: kubectl enc receipts --for policyexception/${name}`;
+  const line = `${withdrawal.publicKey} withdraws its approval of PolicyException ${name} on chain ${chainId}\nwritten to ${flags.output}; it counts only when that is applied and the operator has sent it, or when you send it with --sender`;
   return writeObjectFile(source, flags.output, { print, line });
 }
 
