@@ -39,7 +39,11 @@ const leanVolumes = (volumes: NonNullable<PodSpecLike['volumes']>) =>
   volumes.flatMap(({ name = '', persistentVolumeClaim, image, ephemeral }) => (persistentVolumeClaim || image || ephemeral ? having({ name, persistentVolumeClaim, image, ephemeral: ephemeral && {} }, (_, value) => value !== undefined) : []));
 const leanState = ({ waiting, terminated }: ContainerStatus['state'] = {}) => (waiting ? { state: { waiting } } : terminated?.exitCode ? { state: { terminated: only(terminated, ['exitCode', 'reason']) } } : {});
 const leanStatuses = (statuses: ContainerStatus[]) => statuses.map((one) => ({ ...only(one, ['name', 'allocatedResources', 'resources']), ...leanState(one.state) }));
-const leanConditions = (all: PodCondition[]) => all.flatMap((one) => (CONDITIONS.includes(one.type) ? one : isInfeasible(one) ? only(one, ['type', 'status', 'reason']) : one.type === CONNECTED_GATE ? only(one, ['type', 'status']) : []));
+function leanConditions(all: PodCondition[]): PodCondition[] {
+  const gate = all.find(({ type }) => type === CONNECTED_GATE);
+  const ofGated = gate ? [gate, ...all.filter(({ type }) => type === 'ContainersReady')].map((one) => only(one, ['type', 'status'])) : [];
+  return [...all.flatMap((one) => (CONDITIONS.includes(one.type) ? one : isInfeasible(one) ? only(one, ['type', 'status', 'reason']) : [])), ...ofGated];
+}
 /** Anybody may add thousands to a pod that runs. */
 const leanOwners = (owners: OwnerReference[]) => owners.filter((owner, at) => (at < MOST_OWNERS || owner.controller) && isSmall(owner));
 /** A ReplicaSet that shrinks deletes the cheapest of its ready pods first. */

@@ -1,7 +1,7 @@
 // Which step a running pod's judgement leads to, and that an old pod goes only for one that serves.
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { RUNTIME_LABELS } from '../../api/labels.js';
+import { CONNECTED_GATE, RUNTIME_LABELS } from '../../api/labels.js';
 import { isReady, type Pod } from '../../kube/kubeObject.js';
 import { DELETION_COST, leanPod } from '../podCopy.js';
 import { BEFORE_ANNOTATION, decide, MOVED_WITHIN_MS, SINCE_ANNOTATION } from './decide.js';
@@ -39,6 +39,12 @@ it('makes a pod that is cut off the first to go when its ReplicaSet shrinks, unl
   expect(step(costing('-2147483646', cut), 'none')).toEqual({ do: 'restore', annotations: { [DELETION_COST]: null } });
   expect([step(costing('7'), 'cut'), step(costing('7', cut), 'none')]).toEqual([{ do: 'cut' }, { do: 'restore' }]);
   expect(step(pod('a', { more: { annotations: { fill: 'ü'.repeat(131_060) } } }), 'cut')).toEqual({ do: 'cut' });
+});
+
+it.each([['True', 'removeMoved'], ['False', 'nothing']])('a move goes by the containers of a new pod that its gate keeps from being ready: %s, %s', (containers, next) => {
+  const conditions = [{ type: 'Ready', status: 'False' }, { type: 'ContainersReady', status: containers }, { type: CONNECTED_GATE, status: 'False' }];
+  const cutToo = leanPod({ ...pod('new', { labels: { [RUNTIME_LABELS.cut]: 'true' } }), spec: { nodeName: 'us-1', containers: [] }, status: { phase: 'Running', conditions } });
+  expect(step(cutMeanwhile, 'migrate', [cutToo]).do).toBe(next);
 });
 
 describe('decide', () => {

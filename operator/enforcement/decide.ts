@@ -1,6 +1,6 @@
 // Decides the next step for a running pod whose judgement calls for one: move it, cut it off, remove it, or let it be. Pure.
 import { CUT_POLICY, isCut, RUNTIME_LABELS } from '../../api/labels.js';
-import { controllerOf, isReady, STARTING, type Pod } from '../../kube/kubeObject.js';
+import { controllerOf, STARTING, type Pod } from '../../kube/kubeObject.js';
 import { byText } from '../../policy/compiledPolicySet.js';
 import type { PodSpecLike } from '../../policy/pod/podLike.js';
 import { annotationBytesOf, bytesOfAnnotations, DELETION_COST, reachesNode } from '../podCopy.js';
@@ -9,6 +9,7 @@ import { waitsForClaimOf } from '../scheduler/claimUsers.js';
 import { isOver, stays } from '../scheduler/decide.js';
 import type { Judgement } from './judge.js';
 import type { MovedFrom } from './movedFrom.js';
+import { isReadyButForCut } from './readinessGate.js';
 
 /** On the old pod of a move: the uids of its controller's pods before the move, by which the one that takes its place is told. */
 export const BEFORE_ANNOTATION = 'runtime.enc.metanode.io/before';
@@ -56,7 +57,7 @@ export interface Seen extends MovedFrom {
 }
 
 const nothing = (why: string): Step => ({ do: 'nothing', why });
-const isServing = (pod: Pod) => pod.metadata.deletionTimestamp === undefined && pod.status?.phase === 'Running' && isReady(pod);
+const isServing = (pod: Pod) => pod.metadata.deletionTimestamp === undefined && pod.status?.phase === 'Running' && isReadyButForCut(pod);
 
 export const isViolating = ({ remedy }: Judgement) => remedy !== 'none' && remedy !== 'report';
 
@@ -184,7 +185,7 @@ function cut({ pod, openedBy, isBlind, isKeptOpen }: Seen): Step {
   if (openedBy !== undefined) return { do: 'stop', why: `NetworkPolicy ${openedBy} would open again what is cut` };
   if (isBlind) return { do: 'stop', why: 'a NetworkPolicy of its namespace cannot be read, and may open again what is cut' };
   if (isCut(pod)) return nothing('its connections are cut');
-  // It stays ready, and a ReplicaSet that shrinks would delete the newer pods that work. A cost that its owner gave it stays.
+  // Without our gate it stays ready, and a ReplicaSet that shrinks would delete the newer pods that work. A cost that its owner gave it stays.
   const annotations = { [DELETION_COST]: COST_OF_CUT };
   return pod.metadata.annotations?.[DELETION_COST] === undefined && hasRoomFor(annotations, pod) ? { do: 'cut', annotations } : { do: 'cut' };
 }

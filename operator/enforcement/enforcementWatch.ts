@@ -4,7 +4,7 @@ import { RUNTIME_LABELS } from '../../api/labels.js';
 import type { ChainClient } from '../../chain/client/types.js';
 import type { PolicySet } from '../../policy/types.js';
 import type { Change } from '../../kube/informer.js';
-import { isReady, type Pod } from '../../kube/kubeObject.js';
+import type { Pod } from '../../kube/kubeObject.js';
 import type { WorkQueue } from '../runtime/workQueue.js';
 import type { AdmissionBook } from './admissionBook.js';
 import { concernedBy } from './affected.js';
@@ -12,6 +12,7 @@ import { nextEnding } from './exceptionEnds.js';
 import { asksForNode } from './judge.js';
 import { nextWindow } from './networkPolicies.js';
 import type { NodeRegions } from './nodeRegions.js';
+import { isReadyButForCut } from './readinessGate.js';
 import type { RunningPods } from './runningPods.js';
 import { subjectKeyOf } from './subjectKey.js';
 
@@ -49,7 +50,7 @@ function matters(old: Pod, pod: Pod): boolean {
     !isDeepStrictEqual(old.spec, pod.spec) ||
     old.status?.phase !== pod.status?.phase ||
     old.metadata.deletionTimestamp !== pod.metadata.deletionTimestamp ||
-    isReady(old) !== isReady(pod) ||
+    isReadyButForCut(old) !== isReadyButForCut(pod) ||
     JSON.stringify(old.metadata.labels) !== JSON.stringify(pod.metadata.labels)
   );
 }

@@ -90,8 +90,8 @@ const marksOf = (object: AdmissionRequest['object']) => [object?.metadata?.label
 /** Kubelets and the control plane are not asked about while they write nothing but the status (register.ts): what comes here was written by hand. */
 export const checkPodStatus: Check = async (request, context) => {
   const isOperator = request.user === context.operatorUser;
-  const gates = gatesOf(request.oldObject);
-  const free = isOperator ? [...OPERATORS_CONDITIONS, ...gates.filter((type) => type === CONNECTED_GATE)] : [...gates, KUEUES_CONDITION];
+  const ownGates = gatesOf(request.oldObject).filter((type) => (type === CONNECTED_GATE) === isOperator);
+  const free = [...(isOperator ? OPERATORS_CONDITIONS : [KUEUES_CONDITION]), ...ownGates];
   const mayNominate = isOperator && request.oldObject?.spec?.['schedulerName'] === SCHEDULER_NAME;
   const isTheirs = isDeepStrictEqual(statusBeside(free, mayNominate, request.oldObject), statusBeside(free, mayNominate, request.object));
   // Services send their calls to the address in a pod's status, and a ReplicaSet deletes one that has its labels.

@@ -17,6 +17,7 @@ it.each<[string, KubeObject, string, string[] | null]>([
   ['any other', gated(['example.org/other']), 'kueue', ['StatusEditedByHand']],
   ['a condition of Kubernetes’ own, whatever the pod says', gated(['Ready']), 'balancer', ['StatusEditedByHand']],
   ['our own gate by the operator', gated([CONNECTED_GATE]), 'operator', null],
+  ['the same by another', gated([CONNECTED_GATE]), 'eve', ['StatusEditedByHand']],
   ['another gate by the operator', gated(['example.org/in-service']), 'operator', ['StatusEditedByHand', 'OperatorElsewhere']],
   ['a label by which a pod is cut off', gated([], { [RUNTIME_LABELS.cut]: 'x' }), 'eve', ['StatusEditedByHand', 'OperatorLabel']],
   ['the same by the operator', gated([], { [RUNTIME_LABELS.cut]: 'x' }), 'operator', ['StatusEditedByHand', 'OperatorElsewhere']],
