@@ -58,7 +58,7 @@ it('counts where an exception that is taken lists it, and none is taken with a f
   const listing = (chainId: string) => ({ ...exceptionPut('legacy', { withdrawals: [signWithdrawal(chainId, 'legacy', keyOf('dpo'))] }, ['ciso', 'ceo']), generation: 2 });
   put(signedBy('dpo', 'ciso'));
   expect(put(listing('staging'))).toMatchObject({ code: 'InvalidSpec', reason: expect.stringContaining('spec.withdrawals[0].signature') as string });
-  expect(put(listing(chain.genesis.chainId))).toMatchObject({ code: 'Updated', reason: expect.stringContaining(`${keyOf('dpo').publicKey} approves no PolicyException legacy`) as string });
+  expect(put(listing(chain.genesis.chainId))).toMatchObject({ code: 'Updated', reason: expect.stringContaining(`${keyOf('dpo').publicKey} approves no PolicyException legacy`) as string, details: { withdrawn: [keyOf('dpo').publicKey] } });
   expect(put({ ...signedBy('dpo', 'ciso'), generation: 3 }).code).toBe('Withdrawn');
 });
 

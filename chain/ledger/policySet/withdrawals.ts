@@ -32,8 +32,10 @@ export const heedingWithdrawals = (put: OperationKind<'exception.put'>): Operati
       if (known) throw new Refusal('Withdrawn', `spec.approvals[${index}] of PolicyException ${name} was withdrawn (receipt ${known.receiptId}); ${cure}`);
     }
     const effect = put.execute(operation);
-    const done = withdrawals.flatMap(({ publicKey }) => (recordOf(state, name, publicKey) ? [] : record(operation, name, publicKey)));
-    return { ...effect, reason: [effect.reason, ...done].join('; ') };
+    const withdrawn = withdrawals.flatMap(({ publicKey }) => (recordOf(state, name, publicKey) ? [] : publicKey));
+    if (withdrawn.length === 0) return effect;
+    // A receipt cuts a long reason short.
+    return { ...effect, reason: [effect.reason, ...withdrawn.map((publicKey) => record(operation, name, publicKey))].join('; '), details: { ...(effect.details as object), withdrawn } };
   },
 });
 
