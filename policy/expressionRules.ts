@@ -96,15 +96,19 @@ const CAPABILITY: Written = { syntax: /^(?!CAP_)[^a-z]*$/, as: 'NET_RAW, in capi
 const PROFILES: readonly string[] = ['RuntimeDefault', 'Localhost', 'Unconfined'];
 /** Without data no policy is asked, so not of what is deleted or bound. */
 export const OPERATIONS: readonly string[] = ['CREATE', 'UPDATE', 'CONNECT', FLOW_OPERATION];
-export const CONTAINER_KINDS: readonly string[] = ['container', 'init', 'sidecar', 'ephemeral'];
 /** Members, and what is in lists, that have no other values than these. */
 const VALUES: Readonly<Record<string, Values>> = {
   'data.classification': CLASSIFICATIONS, 'data.sourceRegion': REGIONS, 'data.destinationRegions': REGIONS, 'data.operationType': OPERATION_TYPES, 'data.regulations': REGULATION,
   'agreements.classifications': CLASSIFICATIONS, 'agreements.regions': REGIONS, 'agreements.regulations': REGULATION,
-  'request.operation': OPERATIONS, 'pod.pinnedRegions': REGIONS, 'pod.containers.kind': CONTAINER_KINDS, 'node.region': REGIONS,
+  'request.operation': OPERATIONS, 'pod.pinnedRegions': REGIONS, 'pod.containers.kind': ['container', 'init', 'sidecar', 'ephemeral'], 'node.region': REGIONS,
   'pod.containers.capabilitiesAdded': CAPABILITY, 'pod.containers.seccompProfile': [...PROFILES, 'OCI'], 'pod.containers.appArmorProfile': PROFILES, 'pod.containers.procMount': ['Default', 'Unmasked'],
   'flow.sourceRegion': REGIONS, 'flow.destinationRegion': REGIONS, 'flow.destinationClassification': CLASSIFICATIONS,
 };
+/** Whether the member, by a path as expressionUses.ts writes it, has few values and this is none of them. */
+export function isForeignValue(path: string, text: string): boolean {
+  const values = VALUES[path.replaceAll('[]', '')];
+  return Array.isArray(values) && !values.includes(text);
+}
 /** Of the variables of loops, what these run over. */
 type Loops = Readonly<Record<string, string>>;
 

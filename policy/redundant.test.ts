@@ -32,6 +32,8 @@ it.each<[Requirement, Requirement, string?]>([
   [{ regions: ['EU', 'US'], expression: 'node.region != "US"' }, { regions: ['EU'], expression: 'node.region != "US"' }, 'overlaps'],
   [{ expression: '!("US" in data.destinationRegions)' }, { expression: 'data.destinationRegions.all(r, r == "EU")' }, 'allows data.destinationRegions[] ["APAC"], which'],
   [{ expression: 'pod.containers.all(c, c.kind != "ephemeral")' }, { expression: 'pod.containers.all(c, c.kind in ["container", "init", "sidecar"])' }, 'overlaps'],
+  [{ expression: 'pod.containers.all(c, c.hostPorts.all(p, p < 100))' }, { expression: 'pod.containers.all(c, c.hostPorts.all(p, p >= 0 && p < 100))' }, 'overlaps'],
+  [{ regions: ['EU', 'US'], expression: 'node.operator == "a"' }, { regions: ['EU'], expression: 'node.operator == "a"' }, 'allows the region US, which'],
   [small, { expression: 'pod.cpuMillis >= 0 && pod.cpuMillis <= 4000' }, 'overlaps'],
   [large, { expression: 'pod.cpuMillis <= 4000 && node.zone == "a"' }],
   [{ expression: 'data.operationType != "Transfer"' }, { expression: 'data.operationType != "Transfer" && !pod.privileged' }],

@@ -4,12 +4,12 @@ import { PLACES } from '../api/labels.js';
 import { matchesWithin } from './contradictions.js';
 import { policySpeaksOf, refusing, REQUESTS, shortened, shown, within } from './exampleRequests.js';
 import { compileExpression } from './expression.js';
-import { CONTAINER_KINDS } from './expressionRules.js';
+import { isForeignValue } from './expressionRules.js';
 import { anyRegion, coversRegion } from './regions.js';
 import { ALL, not, ofFewValues, pathsOf, selections, type Triable, type Values } from './trials/demands.js';
 import { matterOf, worded, type Example } from './trials/example.js';
 import { AT_PLACEMENT, matchedByPolicy } from './trials/matched.js';
-import { subsetsOf } from './trials/samples.js';
+import { subsetsOf, type Value } from './trials/samples.js';
 import { exampleOf, wholeBudget, type Budget } from './trials/trials.js';
 import type { Named, PolicySet } from './types.js';
 
@@ -71,14 +71,17 @@ function essenceOf(example: Example, mine: Asking, theirs: Asking, budget: Budge
 
 const MAY_BE_NEGATIVE = ['pod.priority', 'pod.containers[].runAsUser'];
 
-/** Trials know neither that sizes begin at 0, nor which regulations, agreements and destinations a rule matches. */
+const isImpossible = (path: string, value: Value): boolean =>
+  typeof value === 'number' ? value < 0 && !MAY_BE_NEGATIVE.includes(path) : typeof value === 'string' && isForeignValue(path, value);
+
+/** Trials know neither which values members have, nor which regulations, agreements and destinations a rule matches. */
 const misleads = (example: Example, { rule: { match = {} } }: Asking): boolean =>
-  example.entries().some(([path, value]) => typeof value === 'number' && value < 0 && !MAY_BE_NEGATIVE.includes(path)) ||
+  example.entries().some(([path, value]) => [value].flat().some((item) => isImpossible(path, item))) ||
   (['regulations', 'agreements', 'destinationRegions'] as const).some((list) => match[list]?.length && example.has(`data.${list}[]`));
 
 function asksWhere({ expression }: BisoRule['requirement']): boolean {
   const compiled = expression === undefined ? undefined : compileExpression(expression);
-  return !!compiled?.ok && compiled.expression.members().some((member) => member.startsWith('node.') || member.endsWith('Regions'));
+  return !!compiled?.ok && compiled.expression.members().some((member) => ['node.region', 'node.labels', 'node.zone'].includes(member) || member.endsWith('Regions'));
 }
 
 /** What `mine` lets pass and `theirs` refuses, in words. */
@@ -87,7 +90,7 @@ function allowedInVain(mine: Asking, theirs: Asking, budget: Budget): string | u
   const places = PLACES.filter((one) => coversRegion(here.regions, one));
   const place = anyRegion(here.regions) || asksWhere(here) ? undefined : places.find((one) => !coversRegion(there.regions, one));
   if (place !== undefined) return `the region ${place}`;
-  const possible = { ...AT_PLACEMENT, 'node.region': places, 'data.destinationRegions[]': [...subsetsOf(places)], 'pod.containers[].kind': CONTAINER_KINDS };
+  const possible = { ...AT_PLACEMENT, 'node.region': places, 'data.destinationRegions[]': [...subsetsOf(places)] };
   const example = meetingOnly(mine, [mine, theirs], possible, budget);
   return example && !misleads(example, mine) ? shortened(worded(essenceOf(example, mine, theirs, budget))) : undefined;
 }
