@@ -210,6 +210,8 @@ export interface UnsignedValidatorsChange {
   /** Ed25519 public keys. */
   remove: string[];
   reason: string;
+  /** First block time at which it is refused, ms since the epoch; since protocol version 2. Without, whoever has it signed can send it for as long as the set stays. */
+  expiresAt?: number;
 }
 export interface ValidatorsChange extends UnsignedValidatorsChange {
   /** `validator` = Ed25519 public key of a member of the set in force; signature over changeMessage, hex. */

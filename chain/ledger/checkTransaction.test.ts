@@ -121,6 +121,7 @@ describe('a transaction of a form that protocol version 2 brought', () => {
     ['an agreement for one chain', () => chain.sign('operator', 'agreement.deploy', agreementDeploy('other', { spec: agreementSpec({ terms: { ...agreementSpec().terms, chainId: 'a' } }) }))],
     ['an exception for one chain', () => chain.sign('operator', 'exception.put', exceptionPut('legacy', { chainId: 'a' }))],
     ['an exception that lists withdrawals', () => chain.sign('operator', 'exception.put', exceptionPut('legacy', { withdrawals: [] }))],
+    ['a change of validators that expires', () => chain.sign('operator', 'validators.change', { ...samplePayloads['validators.change'](), expiresAt: 1 })],
     ['the withdrawal of an approval', () => chain.sign('bank', 'exception.withdraw', samplePayloads['exception.withdraw']())],
     ["a case with an archive's copy", () => chain.sign('bank', 'case.open', { ...samplePayloads['case.open'](), evidence: [archived] })],
     ["an archive's copy as evidence", () => chain.sign('bank', 'case.evidence', { ...samplePayloads['case.evidence'](), evidence: archived })],

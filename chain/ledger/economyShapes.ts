@@ -7,7 +7,7 @@ import { parameterFault, PARAMETER_NAMES, type ParameterName, type Parameters } 
 import { namespaceName, shapeOf } from './shapes.js';
 
 /** The latest that a Date can be, ms. */
-const LAST_MOMENT = 8_640_000_000_000_000;
+export const LAST_MOMENT = 8_640_000_000_000_000;
 export const amount = integer(1);
 export const accountKey = hex(32);
 export const subject = pattern(

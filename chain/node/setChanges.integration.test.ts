@@ -55,7 +55,7 @@ async function run(...flags: string[]): Promise<string> {
 }
 async function change(flags: string[], signers: number[]): Promise<string> {
   const file = path.join(set.directory, `change-${flags.join('').replace(/\W/g, '')}.json`);
-  await run('validators', 'propose', ...flags, '--reason', 'a test', '--out', file);
+  expect(await run('validators', 'propose', ...flags, '--reason', 'a test', '--out', file)).toMatch(/counts +until 20/);
   const early = await bpciBeside('validators', 'submit', file, '--key', operatorKey(), '--endpoint', set.endpoint(0));
   expect([early.code, early.stderr]).toEqual([2, expect.stringMatching(/TooFewSignatures/)]);
   for (const index of signers) expect(await bpciBeside('validators', 'sign', file, '--home', set.home(index))).toMatchObject({ code: 0, stderr: '', stdout: expect.stringMatching(/^the change (?:adds|removes) \S.* \(key [0-9a-f]{64}\)/) as string });

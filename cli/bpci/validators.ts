@@ -1,10 +1,13 @@
 // bpci validators: the sets and their heights, and a change of the set from proposal over signatures to the chain (ADR 6).
 import type { Command } from 'commander';
+import { DAY_MS } from '../../api/durations.js';
+import { governanceKeys } from '../../chain/governanceTypes.js';
+import { protocolAt } from '../../chain/ledger/protocol/protocol.js';
 import type { NodeStatus } from '../../chain/node/api/context.js';
 import { stateKeys, type ValidatorSetRecord } from '../../chain/types.js';
 import { quorum } from '../../receipts/quorum.js';
 import { introduction, makeCandidate, type CandidateFlags } from './candidate.js';
-import { endpointOption, hostPort, port } from './flags.js';
+import { endpointOption, hostPort, integer, port } from './flags.js';
 import { remark } from '../runProgram.js';
 import { output, show, type Flags, type Print } from './inspect.js';
 import { facts, table } from './table.js';
@@ -48,7 +51,11 @@ export function addValidatorsCommand(program: Command, print: Print): void {
     .option('--remove <name>', 'a member of the set; repeat', (name: string, before: string[] = []) => [...before, name])
     .requiredOption('--reason <text>', 'why; it is signed and stays on the chain')
     .requiredOption('--out <file>', 'a file that is not there yet')
-    .action(async (flags: Omit<ProposeFlags, 'sets'>, command: Command) => print(await propose({ ...flags, sets: await setsOf(at(command)) })));
+    .option('--days <count>', 'for so long it can be signed and sent; under protocol version 1 it does not expire', integer('a number of days', 1, 366), 14)
+    .action(async ({ days, ...flags }: Omit<ProposeFlags, 'sets'> & { days: number }, command: Command) => {
+      const expiresAt = (await protocolOf(at(command))) >= 2 ? Date.now() + days * DAY_MS : undefined;
+      print(await propose({ ...flags, expiresAt, sets: await setsOf(at(command)) }));
+    });
   validators
     .command('sign')
     .description("add a member's signature to a proposed change")
@@ -63,8 +70,18 @@ export function addValidatorsCommand(program: Command, print: Print): void {
     .action(async (file: string, { key }: { key: string }, command: Command) => print(await submit(file, await setsOf(at(command)), { key, endpoint: at(command) })));
 }
 
+interface StatePage {
+  entries: { key: string; value: string }[];
+  more: boolean;
+}
+
+async function protocolOf(from: string): Promise<number> {
+  const [{ height }, { entries }] = await Promise.all([ask<NodeStatus>(from, '/v1/status'), ask<StatePage>(from, `/v1/state-list?prefix=${governanceKeys.protocol}`)]);
+  return protocolAt({ get: (wanted) => entries.find(({ key }) => key === wanted)?.value }, height + 1);
+}
+
 async function setsOf(from: string, after = ''): Promise<ValidatorSetRecord[]> {
-  const { entries, more } = await ask<{ entries: { key: string; value: string }[]; more: boolean }>(from, `/v1/state-list?prefix=${stateKeys.everyValidatorSet}${after}`);
+  const { entries, more } = await ask<StatePage>(from, `/v1/state-list?prefix=${stateKeys.everyValidatorSet}${after}`);
   const later = more ? await setsOf(from, `&after=${encodeURIComponent(entries.at(-1)!.key)}`) : [];
   return [...entries.map(({ value }) => JSON.parse(value) as ValidatorSetRecord), ...later];
 }

@@ -19,12 +19,12 @@ beforeAll(async () => {
   const { validatorSet } = loadGenesis(at('network/genesis.json'));
   const later = testValidators(3).set.validators.map((one, i) => ({ ...one, address: `partner-${i}` }));
   const set = { ...validatorSet, validators: [...validatorSet.validators, ...later] };
-  await propose({ sets: [{ since: 9, hash: validatorsHash(set), set, endpoints: {}, changedBy: null }], remove: ['partner-0'], reason: 'it moves\nthe change removes nobody', out: file() });
+  await propose({ sets: [{ since: 9, hash: validatorsHash(set), set, endpoints: {}, changedBy: null }], remove: ['partner-0'], reason: 'it moves\nthe change removes nobody', expiresAt: Date.parse('2030-01-01T00:00:00Z'), out: file() });
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
 it('names members that the genesis does not, and its reason begins no line', async () => {
-  expect(await sign(file(), at('network/validator-0'), () => undefined)).toMatch(/^the change removes partner-0 \(key [0-9a-f]{64}\); reason: "it moves\\nthe change removes nobody"\nvalidator-0 has signed: 1 of 4, 3 are needed$/);
+  expect(await sign(file(), at('network/validator-0'), () => undefined)).toMatch(/^the change removes partner-0 \(key [0-9a-f]{64}\); it can be sent until 2030-01-01T00:00:00.000Z; reason: "it moves\\nthe change removes nobody"\nvalidator-0 has signed: 1 of 4, 3 are needed$/);
 });
 
 it('is not signed by names that its author made up', async () => {

@@ -28,6 +28,8 @@ export interface ProposeFlags {
   add?: string[];
   remove?: string[];
   reason: string;
+  /** ms since the epoch; none under protocol version 1. */
+  expiresAt?: number | undefined;
   out: string;
 }
 /** What goes from hand to hand. */
@@ -39,7 +41,9 @@ interface ChangeFile {
 
 const neededOf = ({ validators, quorumPercent }: ValidatorSet): number => quorum(validators.length, quorumPercent);
 
-export async function propose({ sets, add = [], remove = [], reason, out }: ProposeFlags): Promise<string> {
+const validity = ({ expiresAt }: UnsignedValidatorsChange): string => (expiresAt === undefined ? 'for as long as the set stays' : `until ${new Date(expiresAt).toISOString()}`);
+
+export async function propose({ sets, add = [], remove = [], reason, expiresAt, out }: ProposeFlags): Promise<string> {
   if (existsSync(out)) throw new CliError(`--out ${out}: the file is there already; nothing was overwritten, name another one`);
   const { hash, since, set } = sets.at(-1)!;
   const change: UnsignedValidatorsChange = {
@@ -48,6 +52,7 @@ export async function propose({ sets, add = [], remove = [], reason, out }: Prop
     add: add.map(readCandidate),
     remove: remove.map((name) => memberNamed(set, name).ed25519PublicKey),
     reason,
+    ...(expiresAt === undefined ? {} : { expiresAt }),
   };
   orCliError(() => mustHavePorts(change.add));
   const next = orCliError(() => changedSet(set, change));
@@ -56,14 +61,16 @@ export async function propose({ sets, add = [], remove = [], reason, out }: Prop
   return facts([
     ['from', `${set.validators.length} validators: ${names(set)}`],
     ['to', `${next.validators.length} validators: ${names(next)}`],
+    ['counts', validity(change)],
     ['needs', `${neededOf(set)} signatures of the present members: bpci validators sign ${out} --home DIR${remove.length > 0 ? `; under protocol version 2 among them those of ${remove.join(', ')}, or it takes a NodeRemoval vote with evidence` : ''}`],
   ]);
 }
 
-function described({ change: { add, remove, reason }, set }: ChangeFile): string {
+function described({ change, set }: ChangeFile): string {
+  const { add, remove, reason } = change;
   const nameOf = (key: string) => set.validators.find(({ ed25519PublicKey }) => ed25519PublicKey === key)?.address ?? 'nobody in the set';
   const steps = [...add.map(({ address, ed25519PublicKey, endpoint }) => `adds ${address} (key ${ed25519PublicKey}) at ${endpoint}`), ...remove.map((key) => `removes ${nameOf(key)} (key ${key})`)];
-  return oneLine(`the change ${steps.join(', ')}; reason: ${JSON.stringify(reason)}`);
+  return oneLine(`the change ${steps.join(', ')}; it can be sent ${validity(change)}; reason: ${JSON.stringify(reason)}`);
 }
 
 /** Signs what the file says, with the key of a member's home, for the chain of that home; returned is what that was. Of '-' the input is signed and returned, and `tell` is told. */

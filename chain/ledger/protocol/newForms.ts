@@ -28,6 +28,7 @@ const isNew: { readonly [T in TransactionType]?: (payload: Payloads[T]) => boole
   'case.open': ({ remedy, subject, evidence }) => remedy === 'AnnulProposal' || subject.startsWith('proposal/') || evidence.some(isArchiveCopy),
   'case.evidence': ({ evidence }) => isArchiveCopy(evidence),
   'instruction.carry': (instruction) => isOfVersion2(instruction),
+  'validators.change': ({ expiresAt }) => expiresAt !== undefined,
   'account.transfer': () => true,
   'tenant.assign': () => true,
   'tenant.agree': () => true,

@@ -68,7 +68,8 @@ function mustBeInForce({ since }: ValidatorSetRecord, { height }: BlockContext):
     throw new Refusal('ChangePending', `the last change takes effect at block ${since}; propose the next one on top of its set from then on`);
 }
 
-function mustBeTimely(latest: ValidatorSetRecord, { expectedSetHash, expectedSince }: ValidatorsChange, block: BlockContext): void {
+function mustBeTimely(latest: ValidatorSetRecord, { expectedSetHash, expectedSince, expiresAt = Infinity }: ValidatorsChange, block: BlockContext): void {
+  if (block.timestamp >= expiresAt) throw new Refusal('TooLate', `expiresAt: the change could be made until ${new Date(expiresAt).toISOString()}; propose it anew`);
   mustBeInForce(latest, block);
   const { since, hash } = latest;
   if (expectedSetHash !== hash)

@@ -2,6 +2,7 @@
 import { array, hex, integer, pattern } from '../../../receipts/shape.js';
 import { validatorMembers } from '../../../receipts/chainShapes.js';
 import type { NewValidator, Payloads, ValidatorsChange } from '../../types.js';
+import { LAST_MOMENT } from '../economyShapes.js';
 import { objectName, reason, shapeOf } from '../shapes.js';
 
 /** At once; what a quorum can agree to is less. */
@@ -22,6 +23,6 @@ const unsignedChangeMembers = {
 };
 
 export const validatorPayloads = {
-  'validators.change': shapeOf<ValidatorsChange>()({ ...unsignedChangeMembers, signatures: array(signature, 0, 1_000) }),
+  'validators.change': shapeOf<ValidatorsChange>()({ ...unsignedChangeMembers, signatures: array(signature, 0, 1_000) }, { expiresAt: integer(0, LAST_MOMENT) }),
   'stake.bond': shapeOf<Payloads['stake.bond']>()({ account: hex(32), name: objectName, amount: integer(1) }),
 };

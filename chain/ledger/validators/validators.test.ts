@@ -271,3 +271,14 @@ it('stake that somebody else bonds gives an account no role, since version 2', (
   expect(chain.run('node-operator', 'stake.bond', { account, name: 'bank', amount: 1 }).code).toBe('Bonded');
   expect(chain.record<AccountRecord>(stateKeys.account(account))!.roles).toEqual(['party']);
 });
+
+it('a change that was refused and is public cannot be sent after its date, nor without it', () => {
+  const { validatorSet, economics } = cheap(4).genesis;
+  const chain = new TestChain(testGenesis({ validatorSet, economics, protocol: 2 }));
+  const until = (ms: number) => signed(chain, { add: [member(4)], expiresAt: chain.nextTime + ms });
+  const { expiresAt, ...undated } = until(60_000);
+  expect(run(chain, { ...undated, expiresAt: expiresAt! }).code).toBe('InsufficientStake');
+  bond(chain, 4);
+  expect(chain.run('operator', 'validators.change', { ...undated, expiresAt: expiresAt! }, expiresAt).code).toBe('TooLate');
+  expect([run(chain, undated).code, run(chain, until(1)).code]).toEqual(['BadSetSignature', 'SetChanged']);
+});
