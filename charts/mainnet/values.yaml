@@ -24,6 +24,7 @@ podSecurityContext: { runAsUser: 65532, runAsGroup: 65532, fsGroup: 65532 }
 
 # What the chain is; fixed by the genesis ceremony at the first installation. An upgrade with other values is refused.
 chain:
+  # Give each network one of its own: it alone keeps what was signed for one from counting on another with the same keys.
   id: bpci-mainnet
   # sha256 of the orchestration agreement that the parties signed, as 64 hex digits; empty when there is none.
   agreementHash: ''
