@@ -20,7 +20,7 @@ function transactions({ object, member, yields, withdrawals = [] }: SeenPolicyOb
     case 'PolicyException': {
       // Also that of an object which went while no operator ran, and whose approvals nobody has any more to take its place.
       const uids = new Set([member && !yields ? member.uid : uid, uid]);
-      // A put that is taken has them count. They are to also where it is refused, or the object is deleted at once.
+      // A put that is taken records its withdrawals. They must count also if it is refused, or the object is deleted at once.
       const withdraw = withdrawals.map((one) => transaction('exception.withdraw', { name, ...one }));
       const put = transaction('exception.put', { ...version, spec: object.spec });
       return { put: [put, ...withdraw].map((step) => ({ ...step, alone: true })), remove: [...withdraw, ...[...uids].map((one) => transaction('exception.remove', { name, uid: one }))] };
