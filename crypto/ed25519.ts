@@ -43,7 +43,11 @@ export function verifyEd25519(publicKeyHex: string, message: Uint8Array, signatu
   return sodium ? sodium.crypto_sign_verify_detached(signature, message, Buffer.from(publicKeyHex, 'hex')) : verify(null, message, publicKeyObject(publicKeyHex), signature);
 }
 
-/** The same on the thread pool, for when there may be thousands. */
+/** The same of a signature in lower-case hex, as objects carry it. */
+export const verifyEd25519Hex = (publicKeyHex: string, message: Uint8Array, signature: string): boolean =>
+  isHex(signature, SIGNATURE_BYTES) && verifyEd25519(publicKeyHex, message, fromHex(signature));
+
+/** As verifyEd25519 on the thread pool, for when there may be thousands. */
 export function verifyEd25519Async(publicKeyHex: string, message: Uint8Array, signature: Uint8Array): Promise<boolean> {
   if (!isWellFormed(publicKeyHex, signature)) return Promise.resolve(false);
   if (hasSmallOrder(publicKeyHex, signature)) return Promise.resolve(verifySmallOrder(publicKeyHex, message, signature));

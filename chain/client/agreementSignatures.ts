@@ -3,15 +3,13 @@ import { missingSignatures } from '../../api/agreementSubject.js';
 import type { FieldError } from '../../api/fieldError.js';
 import type { AgreementSpec } from '../../api/index.js';
 import { canonicalJson, CanonicalJsonError } from '../../crypto/canonicalJson.js';
-import { signEd25519, verifyEd25519 } from '../../crypto/ed25519.js';
-import { fromHex, isHex, toHex } from '../../crypto/encoding.js';
+import { signEd25519, verifyEd25519Hex } from '../../crypto/ed25519.js';
+import { toHex } from '../../crypto/encoding.js';
 import { agreementHash, agreementMessage } from '../signedMessages.js';
 import type { AccountKey } from './keyFile.js';
 
 // For the programs, which may import only the client.
 export { agreementHash };
-
-const SIGNATURE_BYTES = 64;
 
 /** Of a stranger's spec: what has no canonical form has no hash, and what is too deep for one cannot be checked. */
 export function formErrors(spec: object): FieldError[] {
@@ -54,7 +52,7 @@ export function verifyAgreementSignatures(spec: AgreementSpec): SignatureFinding
       const cure = `sign as one of ${spec.parties.map(({ name }) => name).join(', ')}`;
       return [{ path: `${path}.party`, value: party, message: 'is not a party of the agreement', cure }];
     }
-    if (isHex(signature, SIGNATURE_BYTES) && verifyEd25519(signer.publicKey, message, fromHex(signature))) return [];
+    if (verifyEd25519Hex(signer.publicKey, message, signature)) return [];
     const cure = `have ${party} sign this text with the key of its publicKey (kubectl enc agreement sign)`;
     return [{ path: `${path}.signature`, value: signature, message: `is not ${party}'s signature under this text`, cure }];
   });

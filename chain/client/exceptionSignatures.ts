@@ -3,13 +3,12 @@ import { EXCEPTION_SIGNATURE_DOMAIN, exceptionSubject, forOtherChain } from '../
 import type { FieldError } from '../../api/fieldError.js';
 import type { PolicyExceptionSpec } from '../../api/index.js';
 import { sha256OfJson } from '../../crypto/canonicalJson.js';
-import { signEd25519, verifyEd25519 } from '../../crypto/ed25519.js';
-import { concatBytes, fromHex, isHex, toHex, utf8 } from '../../crypto/encoding.js';
+import { signEd25519, verifyEd25519Hex } from '../../crypto/ed25519.js';
+import { concatBytes, fromHex, toHex, utf8 } from '../../crypto/encoding.js';
 import type { AccountKey } from './keyFile.js';
 import { withdrawalErrors } from './withdrawals.js';
 
 const TAG = concatBytes(utf8(EXCEPTION_SIGNATURE_DOMAIN), Uint8Array.of(0));
-const SIGNATURE_BYTES = 64;
 
 /** sha256 of the canonical JSON of what is signed, hex. */
 export const exceptionHash = (name: string, spec: PolicyExceptionSpec): string => sha256OfJson(exceptionSubject(name, spec));
@@ -25,7 +24,7 @@ export function signException(name: string, spec: PolicyExceptionSpec, { publicK
 export function exceptionSignatureErrors(name: string, spec: PolicyExceptionSpec): FieldError[] {
   const message = messageOf(name, spec);
   return (spec.approvals ?? []).flatMap(({ publicKey, signature }, index) => {
-    if (isHex(signature, SIGNATURE_BYTES) && verifyEd25519(publicKey, message, fromHex(signature))) return [];
+    if (verifyEd25519Hex(publicKey, message, signature)) return [];
     const cure = 'have its owner sign this name and text (kubectl enc exception sign)';
     return [{ path: `spec.approvals[${index}].signature`, value: signature, message: `is not the signature of ${publicKey} under this exception`, cure }];
   });

@@ -1,12 +1,11 @@
 // Instructions: their ids, and the signatures that let somebody else carry them to the chain.
 import { sha256OfJson } from '../../crypto/canonicalJson.js';
-import { signEd25519, verifyEd25519 } from '../../crypto/ed25519.js';
-import { concatBytes, fromHex, isHex, toHex, utf8 } from '../../crypto/encoding.js';
+import { signEd25519, verifyEd25519Hex } from '../../crypto/ed25519.js';
+import { concatBytes, fromHex, toHex, utf8 } from '../../crypto/encoding.js';
 import type { Instruction, InstructionType, SignedInstruction } from '../instructionTypes.js';
 import type { AccountKey } from './keyFile.js';
 
 const TAG = concatBytes(utf8('enc-instruction-v1'), Uint8Array.of(0));
-const SIGNATURE_BYTES = 64;
 
 /** sha256 of the canonical JSON of chain id and instruction, hex. */
 export function instructionId(chainId: string, { type, payload, signer, serial }: Instruction): string {
@@ -27,7 +26,7 @@ export function signInstruction<T extends InstructionType>(
 
 export function isSignedBySigner(chainId: string, instruction: SignedInstruction): boolean {
   const { signature, signer } = instruction;
-  return isHex(signature, SIGNATURE_BYTES) && verifyEd25519(signer, messageOf(chainId, instruction), fromHex(signature));
+  return verifyEd25519Hex(signer, messageOf(chainId, instruction), signature);
 }
 
 /** What its serial counts for: a proposal or case that it begins or is about. */

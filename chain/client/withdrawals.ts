@@ -2,12 +2,11 @@
 import type { FieldError } from '../../api/fieldError.js';
 import type { ExceptionWithdrawal, PolicyExceptionSpec } from '../../api/index.js';
 import { sha256OfJson } from '../../crypto/canonicalJson.js';
-import { signEd25519, verifyEd25519 } from '../../crypto/ed25519.js';
-import { concatBytes, fromHex, isHex, toHex, utf8 } from '../../crypto/encoding.js';
+import { signEd25519, verifyEd25519Hex } from '../../crypto/ed25519.js';
+import { concatBytes, fromHex, toHex, utf8 } from '../../crypto/encoding.js';
 import type { AccountKey } from './keyFile.js';
 
 const TAG = concatBytes(utf8('enc-exception-withdrawal-v1'), Uint8Array.of(0));
-const SIGNATURE_BYTES = 64;
 
 /** utf8('enc-exception-withdrawal-v1') ‖ 0x00 ‖ sha256(canonicalJson({chainId, name})) */
 const messageOf = (chainId: string, name: string) => concatBytes(TAG, fromHex(sha256OfJson({ chainId, name }), 32));
@@ -17,7 +16,7 @@ export function signWithdrawal(chainId: string, name: string, { publicKey, priva
 }
 
 export function isWithdrawal(chainId: string, name: string, { publicKey, signature }: ExceptionWithdrawal): boolean {
-  return isHex(signature, SIGNATURE_BYTES) && verifyEd25519(publicKey, messageOf(chainId, name), fromHex(signature));
+  return verifyEd25519Hex(publicKey, messageOf(chainId, name), signature);
 }
 
 /** Those that were not signed for this name on this chain. */
