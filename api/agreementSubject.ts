@@ -1,6 +1,7 @@
 // What the agreement hash is taken over: everything the parties sign (the plan: AgreementDeployment; agreement 8.1 agreement_hash).
 import type { FieldError } from './fieldError.js';
 import type { AgreementSpec } from './index.js';
+import { notThisChain } from './notThisChain.js';
 
 export type AgreementSubject = Pick<AgreementSpec, 'agreementId' | 'version' | 'parties' | 'terms' | 'jurisdiction' | 'courtId' | 'enforcementRules'>;
 
@@ -22,6 +23,4 @@ export function otherThanAgreed({ policyHashes = {} }: AgreementSpec['terms'], h
   return Object.entries(policyHashes).flatMap(([name, agreed]) => ((hashOf(name) ?? agreed) === agreed ? [] : [name])).toSorted();
 }
 
-/** What was signed for a trial network must not come into force on another. */
-export const otherChain = ({ chainId }: AgreementSpec['terms'], here: string): FieldError[] =>
-  chainId === undefined || chainId === here ? [] : [{ path: 'spec.terms.chainId', value: chainId, message: `is not this chain, ${here}`, cure: 'have the parties sign for this one' }];
+export const otherChain = ({ chainId }: AgreementSpec['terms'], here: string): FieldError[] => notThisChain('spec.terms.chainId', chainId, here, 'have the parties sign for this one');

@@ -1,5 +1,4 @@
 // What the approvers of a PolicyException sign: everything it says, and its name, without their own signatures.
-import type { FieldError } from './fieldError.js';
 import type { PolicyExceptionSpec } from './index.js';
 
 export const EXCEPTION_SIGNATURE_DOMAIN = 'enc-policy-exception-v1';
@@ -8,6 +7,3 @@ export const EXCEPTION_SIGNATURE_DOMAIN = 'enc-policy-exception-v1';
 export function exceptionSubject(name: string, { targets, breakGlass, scope, reason, expiresAt, chainId }: PolicyExceptionSpec): object {
   return { name, targets, ...(breakGlass ? { breakGlass } : {}), scope, reason, expiresAt, ...(chainId === undefined ? {} : { chainId }) };
 }
-
-export const forOtherChain = ({ chainId }: PolicyExceptionSpec, here: string): FieldError[] =>
-  chainId === undefined || chainId === here ? [] : [{ path: 'spec.chainId', value: chainId, message: `is not this chain, ${here}`, cure: 'have the approvers sign for this one' }];

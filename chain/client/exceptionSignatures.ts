@@ -1,7 +1,8 @@
 // Approvers' signatures under a PolicyException: made with an approver's key, and checked one by one.
-import { EXCEPTION_SIGNATURE_DOMAIN, exceptionSubject, forOtherChain } from '../../api/exceptionSubject.js';
+import { EXCEPTION_SIGNATURE_DOMAIN, exceptionSubject } from '../../api/exceptionSubject.js';
 import type { FieldError } from '../../api/fieldError.js';
 import type { PolicyExceptionSpec } from '../../api/index.js';
+import { notThisChain } from '../../api/notThisChain.js';
 import { sha256OfJson } from '../../crypto/canonicalJson.js';
 import { signEd25519, verifyEd25519Hex } from '../../crypto/ed25519.js';
 import { concatBytes, fromHex, toHex, utf8 } from '../../crypto/encoding.js';
@@ -35,7 +36,7 @@ export function exceptionErrorsOn({ chainId, protocol }: { chainId: string; prot
   const tooNew = (['chainId', 'withdrawals'] as const).filter((member) => protocol < 2 && spec[member] !== undefined);
   return [
     ...tooNew.map((member) => ({ path: `spec.${member}`, value: spec[member], message: 'needs protocol version 2, which is not in force', cure: 'vote for that first; until then, an exception ends by being deleted' })),
-    ...forOtherChain(spec, chainId),
+    ...notThisChain('spec.chainId', spec.chainId, chainId, 'have the approvers sign for this one'),
     ...exceptionSignatureErrors(name, spec),
     ...withdrawalErrors(chainId, name, spec),
   ];

@@ -3,8 +3,8 @@ import { statSync } from 'node:fs';
 import { Option, type Command } from 'commander';
 import { withDefaults } from '../../api/defaults.js';
 import { HOUR_MS } from '../../api/durations.js';
-import { forOtherChain } from '../../api/exceptionSubject.js';
 import { formatFieldErrors } from '../../api/fieldError.js';
+import { notThisChain } from '../../api/notThisChain.js';
 import { OBJECT_NAME } from '../../api/validate/labelSyntax.js';
 import { exceptionHash, signException } from '../../chain/client/exceptionSignatures.js';
 import { loadKeyFile } from '../../chain/client/keyFile.js';
@@ -65,8 +65,8 @@ function sign(file: string, { key, output }: { key: string; output?: string }, p
 /** A withdrawal for another chain than the exception's would leave that as it is. */
 function readFor(chainId: string, file: string): ReturnType<typeof readException> {
   const read = readException(file);
-  const errors = forOtherChain(read.spec, chainId);
-  if (errors.length > 0) throw new CliError(`${file}: ${formatFieldErrors(errors.map((error) => ({ ...error, cure: "name that chain's --genesis" })))}`);
+  const errors = notThisChain('spec.chainId', read.spec.chainId, chainId, "name that chain's --genesis");
+  if (errors.length > 0) throw new CliError(`${file}: ${formatFieldErrors(errors)}`);
   return read;
 }
 
