@@ -1,9 +1,9 @@
 // Which PolicyExceptions a request falls under: not expired, of its scope, and signed by enough of those whom the policy itself names; of a break-glass, whom the cluster names.
-import type { ExceptionApproval, PolicyExceptionSpec } from '../api/index.js';
+import type { ExceptionApproval, ExceptionTarget, PolicyExceptionSpec } from '../api/index.js';
 import type { CompiledPolicySet } from './compiledPolicySet.js';
 import { inForce } from './court/checkAgreements.js';
 import { selects } from './labelSelector.js';
-import type { AdmissionFacts, AppliedException, Named } from './types.js';
+import type { AdmissionFacts, AppliedException, Named, PolicySet } from './types.js';
 
 type Exception = Named<PolicyExceptionSpec>;
 export interface ExceptableRule {
@@ -43,6 +43,17 @@ export function approversOf({ approvals }: Pick<PolicyExceptionSpec, 'approvals'
   if (!approval) return undefined;
   const signed = approval.approvers.filter(({ publicKey }) => approvals.some((given) => given.publicKey === publicKey));
   return signed.length >= approval.required ? signed.map(({ name }) => name) : undefined;
+}
+
+export const memberOf = (set: PolicySet, { kind, name }: ExceptionTarget) => (kind === 'BisoPolicy' ? set.policies : set.rules).find((member) => member.name === name);
+
+/** What is left of an exception without the approvals of these keys; undefined when that counts for none of its targets. Validators go by this. */
+export function leftWithout(set: PolicySet, spec: PolicyExceptionSpec, withdrawn: readonly { publicKey: string }[]): PolicyExceptionSpec | undefined {
+  const left = { ...spec, approvals: spec.approvals.filter((given) => !withdrawn.some(({ publicKey }) => publicKey === given.publicKey)) };
+  const asked = spec.breakGlass
+    ? [set.clusters.find(({ name }) => name === spec.breakGlass!.cluster)?.spec.breakGlass]
+    : spec.targets.map((target) => memberOf(set, target)?.spec.exceptionApproval);
+  return asked.some((approval) => approversOf(left, approval)) ? left : undefined;
 }
 
 const isTarget = ({ spec }: Exception, { kind, name, rule }: ExceptableRule) =>

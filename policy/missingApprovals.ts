@@ -1,10 +1,8 @@
 // Whose signatures a PolicyException still lacks before the ledger takes it, for a person who applies it.
-import type { ExceptionApproval, ExceptionTarget, PolicyExceptionSpec } from '../api/index.js';
-import { approversOf } from './exceptions.js';
+import type { ExceptionApproval, PolicyExceptionSpec } from '../api/index.js';
+import { approversOf, memberOf } from './exceptions.js';
 import { timeFault } from './exceptionTime.js';
 import type { PolicySet } from './types.js';
-
-const memberOf = (set: PolicySet, { kind, name }: ExceptionTarget) => (kind === 'BisoPolicy' ? set.policies : set.rules).find((member) => member.name === name);
 
 function missing(spec: PolicyExceptionSpec, of: string, approval: ExceptionApproval | undefined, without: string, so: string): string | undefined {
   if (!approval) return `${of} ${without}; ${so}`;
@@ -32,16 +30,7 @@ export function missingApprovals(set: PolicySet, spec: PolicyExceptionSpec, so =
   });
 }
 
-/** What is left of an exception without the approvals of these keys; undefined when that counts for none of its targets. */
-export function leftWithout(set: PolicySet, spec: PolicyExceptionSpec, withdrawn: readonly { publicKey: string }[]): PolicyExceptionSpec | undefined {
-  const left = { ...spec, approvals: spec.approvals.filter((given) => !withdrawn.some(({ publicKey }) => publicKey === given.publicKey)) };
-  const asked = spec.breakGlass
-    ? [set.clusters.find(({ name }) => name === spec.breakGlass!.cluster)?.spec.breakGlass]
-    : spec.targets.map((target) => memberOf(set, target)?.spec.exceptionApproval);
-  return asked.some((approval) => approversOf(left, approval)) ? left : undefined;
-}
-
-/** The same as missingApprovals, after what is wrong with its end if it is applied at `time`. */
+/** The same, after what is wrong with its end if it is applied at `time`. */
 export function whyNotTaken(set: PolicySet, { name, spec }: { name: string; spec: PolicyExceptionSpec }, time: number): string[] {
   const cluster = set.clusters.find((one) => one.name === spec.breakGlass?.cluster);
   const fault = timeFault(name, spec, time, cluster?.spec.breakGlass?.maxMinutes);

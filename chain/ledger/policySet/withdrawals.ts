@@ -1,6 +1,6 @@
 // An approver takes back its approval of a PolicyException: it leaves what is in force, and no file brings it back (ADR 39).
 import type { PolicyExceptionSpec } from '../../../api/index.js';
-import { leftWithout } from '../../../policy/missingApprovals.js';
+import { leftWithout } from '../../../policy/exceptions.js';
 import type { PolicySet } from '../../../policy/types.js';
 import { isWithdrawal } from '../../client/withdrawals.js';
 import { Refusal } from '../ledgerError.js';

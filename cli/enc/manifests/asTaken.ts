@@ -2,7 +2,8 @@
 import { verifyAgreementSignatures } from '../../../chain/client/agreementSignatures.js';
 import { hashOfJson } from '../../../chain/client/hashOfJson.js';
 import { requiredBy } from '../../../policy/court/checkAgreements.js';
-import { leftWithout, missingApprovals, whyNotTaken } from '../../../policy/missingApprovals.js';
+import { leftWithout } from '../../../policy/exceptions.js';
+import { missingApprovals, whyNotTaken } from '../../../policy/missingApprovals.js';
 import type { PolicySet } from '../../../policy/types.js';
 import { oneLine } from '../../../api/oneLine.js';
 
