@@ -228,6 +228,8 @@ export const stateKeys = {
   policySet: (policyHeight: number) => `policyset/${String(policyHeight).padStart(12, '0')}`,
   /** Content-addressed specs of the policy set: sha256OfJson(spec) → spec; never removed. */
   object: (hash: string) => `object/${hash}`,
+  /** → the receipt by which this key withdrew its approvals of a PolicyException; never removed. */
+  withdrawal: (name: string, publicKey: string) => `withdrawn/${name}/${publicKey}`,
   node: (name: string) => `node/${name}`,
   /** → what the node's next TPM quote answers */
   challenge: (name: string) => `challenge/${name}`,

@@ -20,7 +20,7 @@ import type { Overlay } from '../state.js';
 import { mustBeApproved } from './exceptionRules.js';
 import { currentMembers, findMember, putMember, removeMember, specAt } from './policySet.js';
 import { mustBeAffordable } from './setCost.js';
-import { heedingWithdrawals } from './withdrawals.js';
+import { heedingEnds, heedingWithdrawals } from './withdrawals.js';
 
 type Kind = 'EncCluster' | 'BisoPolicy' | 'TrafficRule' | 'PolicyException';
 type PutType = 'cluster.put' | 'policy.put' | 'rule.put' | 'exception.put';
@@ -204,5 +204,5 @@ export const policySetOperations: OperationTable<PutType | RemoveType> = {
   'rule.put': put('TrafficRule', trafficRules),
   'rule.remove': remove('TrafficRule', {}),
   'exception.put': heedingWithdrawals(put('PolicyException', exceptionRules)),
-  'exception.remove': remove('PolicyException', {}),
+  'exception.remove': heedingEnds(remove('PolicyException', {})),
 };

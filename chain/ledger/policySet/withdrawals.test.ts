@@ -80,6 +80,29 @@ it.each<[string, Payloads['exception.put']]>([
   expect(verdict().decision).toBe('refuse');
 });
 
+it('leaves no way back to a former text that others signed: neither by a late copy, nor by a backup after the deletion', () => {
+  const wide = exceptionPut('legacy', { scope: { namespaces: ['payments', 'batch'] } }, ['ciso', 'ceo']);
+  put(wide);
+  put({ ...signedBy('dpo', 'ciso'), generation: 2 });
+  withdraw('dpo');
+  expect(put(wide).code).toBe('RemovedSince');
+  chain.run('operator', 'exception.remove', { name: 'legacy', uid: wide.uid });
+  expect([put({ ...wide, generation: 3 }).code, verdict().decision]).toEqual(['RemovedSince', 'refuse']);
+});
+
+it('lets the object of one that has ended be signed by others', () => {
+  put(signedBy('dpo', 'ciso'));
+  withdraw('dpo');
+  expect([put({ ...signedBy('ciso', 'ceo'), generation: 2 }).code, verdict().decision]).toEqual(['Registered', 'allow']);
+});
+
+it('goes by what its own block has made of the policy', () => {
+  put(signedBy('dpo', 'ciso'));
+  const lowered = policyPut(undefined, { generation: 2, spec: { ...policyPut().spec, exceptionApproval: approval(1) } });
+  const { results } = chain.commit([chain.sign('operator', 'policy.put', lowered), chain.sign('bank', 'exception.withdraw', exceptionWithdraw('legacy', 'dpo'))]);
+  expect([results[1]!.details, verdict().decision]).toMatchObject([{ ended: false }, 'allow']);
+});
+
 it('counts before the exception is applied, and in the same block just after', () => {
   withdraw('dpo');
   expect(put(signedBy('dpo', 'ciso')).code).toBe('Withdrawn');

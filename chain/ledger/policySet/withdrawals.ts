@@ -2,22 +2,30 @@
 import type { PolicyExceptionSpec } from '../../../api/index.js';
 import { leftWithout } from '../../../policy/exceptions.js';
 import type { PolicySet } from '../../../policy/types.js';
+import { assemblePolicySet } from '../../client/assemblePolicySet.js';
 import { isWithdrawal } from '../../client/withdrawals.js';
+import { stateKeys } from '../../types.js';
 import { Refusal } from '../ledgerError.js';
 import { applied, type Effect, type Operation, type OperationKind, type OperationTable } from '../operation.js';
+import { rememberForGood } from '../seen/removals.js';
 import type { Overlay } from '../state.js';
-import { findMember, putMember, removeMember, specAt } from './policySet.js';
+import { currentMembers, findMember, putMember, removeMember, specAt } from './policySet.js';
 
 /** Kept for good: an approval may be signed for any date. */
 interface WithdrawalRecord {
   receiptId: string;
 }
-const keyOf = (name: string, publicKey: string): string => `withdrawn/${name}/${publicKey}`;
-const recordOf = (state: Overlay, name: string, publicKey: string) => state.read<WithdrawalRecord>(keyOf(name, publicKey));
+const recordOf = (state: Overlay, name: string, publicKey: string) => state.read<WithdrawalRecord>(stateKeys.withdrawal(name, publicKey));
+
+/** Of an object whose exception a withdrawal has ended, until it is removed: its former texts may be wider, and signed by others. */
+interface EndRecord {
+  generation: number;
+}
+const endKey = (uid: string): string => `ended-exception/${uid}`;
 
 /** Gives the words for the receipt. */
 function record({ id, state, block }: Pick<Operation, 'id' | 'state' | 'block'>, name: string, publicKey: string): string {
-  state.write(keyOf(name, publicKey), { receiptId: id } satisfies WithdrawalRecord);
+  state.write(stateKeys.withdrawal(name, publicKey), { receiptId: id } satisfies WithdrawalRecord);
   return `${publicKey} approves no PolicyException ${name} on chain "${block.genesis.chainId}" any more`;
 }
 
@@ -25,17 +33,33 @@ function record({ id, state, block }: Pick<Operation, 'id' | 'state' | 'block'>,
 export const heedingWithdrawals = (put: OperationKind<'exception.put'>): OperationKind<'exception.put'> => ({
   ...put,
   execute(operation) {
-    const { state, payload: { name, spec: { approvals, withdrawals = [] } } } = operation;
+    const { state, payload: { name, uid, generation, spec: { approvals, withdrawals = [] } } } = operation;
     for (const [index, { publicKey }] of approvals.entries()) {
       const known = recordOf(state, name, publicKey);
       const cure = 'leave it out, or have an exception of another name approved. If one of this name is in force, it counts without that approval';
       if (known) throw new Refusal('Withdrawn', `spec.approvals[${index}] of PolicyException ${name} was withdrawn (receipt ${known.receiptId}); ${cure}`);
     }
+    const end = state.read<EndRecord>(endKey(uid));
+    if (end && generation <= end.generation)
+      throw new Refusal('RemovedSince', `a withdrawal ended PolicyException ${name} at generation ${end.generation}, and it does not come back with a backup; delete it, and create it anew if you want it`);
     const effect = put.execute(operation);
     const withdrawn = withdrawals.flatMap(({ publicKey }) => (recordOf(state, name, publicKey) ? [] : publicKey));
     if (withdrawn.length === 0) return effect;
     // A receipt cuts a long reason short.
     return { ...effect, reason: [effect.reason, ...withdrawn.map((publicKey) => record(operation, name, publicKey))].join('; '), details: { ...(effect.details as object), withdrawn } };
+  },
+});
+
+/** What a withdrawal has ended is removed for good, as if it were still in force. */
+export const heedingEnds = (remove: OperationKind<'exception.remove'>): OperationKind<'exception.remove'> => ({
+  ...remove,
+  execute(operation) {
+    const { state, payload: { uid } } = operation;
+    const effect = remove.execute(operation);
+    if (state.get(endKey(uid)) === undefined) return effect;
+    state.remove(endKey(uid));
+    rememberForGood('PolicyException', operation);
+    return effect;
   },
 });
 
@@ -51,18 +75,22 @@ function withdraw(operation: Operation<'exception.withdraw'>): Effect {
   if (!isWithdrawal(chainId, name, payload)) throw new Refusal('BadWithdrawal', `signature is not by ${publicKey} for the name ${name} on chain "${chainId}"; sign it again (kubectl enc exception withdraw)`);
   const known = recordOf(state, name, publicKey);
   if (known) return applied('Unchanged', `${publicKey} had withdrawn its approval of PolicyException ${name} on chain "${chainId}" already (receipt ${known.receiptId})`);
-  // Not of the block's policy set: one that this block has just put is not to slip through.
+  // Not the block's policy set: what this block has just put counts.
+  const set = assemblePolicySet({ policyHeight: block.height, members: currentMembers(state).filter(({ kind }) => kind !== 'Agreement') }, (hash) => specAt(state, hash));
   const member = findMember(state, 'PolicyException', name);
   const held = member && specAt<PolicyExceptionSpec>(state, member.hash);
   if (!member || !held?.approvals.some((given) => given.publicKey === publicKey)) {
     // Or any account could have records kept for keys that it makes up.
-    if (!roles.includes('operator') && !isApprover(block.policy.set, publicKey))
+    if (!roles.includes('operator') && !isApprover(set, publicKey))
       throw new Refusal('NotApprover', `no policy, rule or EncCluster in force names ${publicKey} as an approver, so nothing was withdrawn; if this is the key that signed, send it again once one does`);
     return applied('ApprovalWithdrawn', `${record(operation, name, publicKey)}; none in force had its signature`, { publicKey, wasInForce: false });
   }
-  const left = leftWithout(block.policy.set, held, [payload]);
+  const left = leftWithout(set, held, [payload]);
   if (left) putMember(state, block, member, left);
-  else removeMember(state, block, member);
+  else {
+    removeMember(state, block, member);
+    state.write(endKey(member.uid), { generation: member.generation } satisfies EndRecord);
+  }
   const details = { publicKey, wasInForce: true, ended: !left, policyHeight: block.height };
   return applied('ApprovalWithdrawn', `${record(operation, name, publicKey)}; ${left ? 'it stays in force where the other approvals are enough' : 'it has ended'}`, details);
 }
