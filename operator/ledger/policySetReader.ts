@@ -35,6 +35,10 @@ export class PolicySetReader {
     return { member: members.find((member) => member.kind === kind && member.name === name), policyHeight };
   }
 
+  async hasWithdrawn(publicKey: string, exception: string): Promise<boolean> {
+    return (await this.client.getState(stateKeys.withdrawal(exception, publicKey))).value !== undefined;
+  }
+
   /** Whether a vote has put it. */
   async isGoverned({ kind, name }: PolicySetMember): Promise<boolean> {
     return (await this.client.getState(governanceKeys.governed(kind, name))).value !== undefined;

@@ -10,8 +10,13 @@ it.each([true, false])('takes what the ledger has under another uid for the work
   expect(await gather({ chainId: 'enc-test', policies, now: () => 0, policySet: aPolicySet }, sample('BisoPolicy'), () => undefined)).toMatchObject({ isOfVote });
 });
 
-it.each([[2, 'enc-test', 1], [2, 'staging', 0], [1, 'enc-test', 0]])('carries only withdrawals that the ledger takes: by version %i and signed for %s, %i', async (protocol, signedFor, carried) => {
-  const policies = { member: async () => ({ member: undefined, policyHeight: 7 }) } as unknown as PolicySetReader;
+it.each([
+  [2, 'enc-test', false, 1],
+  [2, 'enc-test', true, 0],
+  [2, 'staging', false, 0],
+  [1, 'enc-test', false, 0],
+])('carries only withdrawals that the ledger takes and lacks: by version %i, signed for %s and known (%s), %i', async (protocol, signedFor, isKnown, carried) => {
+  const policies = { member: async () => ({ member: undefined, policyHeight: 7 }), hasWithdrawn: async () => isKnown } as unknown as PolicySetReader;
   const exception = sample('PolicyException');
   const { name: _name, ...withdrawal } = exceptionWithdraw(exception.metadata.name, 'bank', signedFor);
   exception.spec.withdrawals = [withdrawal];

@@ -31,7 +31,7 @@ export interface SeenPolicyObject<R extends PolicyObject = PolicyObject> {
   memberLeftMs?: number;
   /** Of a PolicyException: for which targets it does nothing as they are now, and why. */
   unapproved?: string[];
-  /** Of a PolicyException: those that the ledger takes. Any other would keep it from being deleted. */
+  /** Of a PolicyException: those that the ledger takes, and does not have yet. Any other would keep it from being deleted. */
   withdrawals?: ExceptionWithdrawal[];
 }
 
@@ -43,20 +43,26 @@ export interface PolicyObjectSources {
   policySet: () => PolicySet;
 }
 
-function ofException({ metadata, spec }: PolicyException, set: PolicySet, now: number, chainId: string): Pick<SeenPolicyObject, 'leftMs' | 'memberLeftMs' | 'unapproved' | 'withdrawals'> {
+async function withdrawalsOf({ chainId, policies, policySet }: PolicyObjectSources, { metadata: { name }, spec }: PolicyException): Promise<ExceptionWithdrawal[]> {
+  const taken = (spec.withdrawals ?? []).filter((one) => protocolOf(policySet()) >= 2 && isWithdrawal(chainId, name, one));
+  const known = await Promise.all(taken.map(({ publicKey }) => policies.hasWithdrawn(publicKey, name)));
+  return taken.filter((_, index) => !known[index]);
+}
+
+function ofException({ metadata, spec }: PolicyException, set: PolicySet, now: number): Pick<SeenPolicyObject, 'leftMs' | 'memberLeftMs' | 'unapproved'> {
   const held = set.exceptions?.find(({ name }) => name === metadata.name);
-  const withdrawals = (spec.withdrawals ?? []).filter((one) => protocolOf(set) >= 2 && isWithdrawal(chainId, metadata.name, one));
-  return { withdrawals, leftMs: Date.parse(spec.expiresAt) - now, ...(held ? { memberLeftMs: Date.parse(held.spec.expiresAt) - now } : {}), unapproved: missingApprovals(set, spec, 'this exception does nothing there') };
+  return { leftMs: Date.parse(spec.expiresAt) - now, ...(held ? { memberLeftMs: Date.parse(held.spec.expiresAt) - now } : {}), unapproved: missingApprovals(set, spec, 'this exception does nothing there') };
 }
 
 export async function gather<R extends PolicyObject>(
-  { chainId, policies, now, policySet }: PolicyObjectSources,
+  sources: PolicyObjectSources,
   object: R,
   refused: (policyHeight: number) => Refused | undefined,
   minHeight?: number,
 ): Promise<SeenPolicyObject<R>> {
+  const { policies, now, policySet } = sources;
   const { member, policyHeight } = await policies.member(object.kind, object.metadata.name, minHeight);
-  const left = object.kind === 'PolicyException' ? ofException(object, policySet(), now(), chainId) : {};
+  const left = object.kind === 'PolicyException' ? { withdrawals: await withdrawalsOf(sources, object), ...ofException(object, policySet(), now()) } : {};
   const isOfVote = member !== undefined && member.uid !== object.metadata.uid && (await policies.isGoverned(member));
   return { object, hash: hashOfJson(object.spec), member, isOfVote, policyHeight, refused: refused(policyHeight), ...left };
 }
