@@ -22,7 +22,7 @@ const expected = { expectedSetHash: '', expectedSince: 0, add: [], remove: [], r
 
 function changeTransaction(chain: ChainState, changes: Partial<UnsignedValidatorsChange>): string {
   const { hash, since, set } = chain.sets.at(-1)!;
-  const change = { ...expected, expectedSetHash: hash, expectedSince: since, ...changes };
+  const change = { ...expected, expectedSetHash: hash, expectedSince: since, ...(chain.genesis.protocol === 2 ? { expiresAt: chain.header.timestamp + 60_000 } : {}), ...changes };
   const message = changeMessage(network.chainId, change);
   const signatures = set.validators.map(({ ed25519PublicKey }) => {
     const { privateKey } = five.keys.find(({ ed25519 }) => ed25519.publicKey === ed25519PublicKey)!.ed25519;

@@ -163,7 +163,7 @@ describe('nodes', () => {
     chain = new GovernedChain(governedGenesis({ protocol: 2 }));
     const { hash: expectedSetHash, since: expectedSince } = latestSet(chain.state);
     const remove = [VALIDATOR_KEYS[3]!.publicKey];
-    const change = { expectedSetHash, expectedSince, add: [], remove, reason: 'a test' };
+    const change = { expectedSetHash, expectedSince, add: [], remove, reason: 'a test', expiresAt: chain.nextTime + 60_000 };
     const signedBy = (indices: number[]) => ({ ...change, signatures: indices.map((i) => ({ validator: VALIDATOR_KEYS[i]!.publicKey, signature: toHex(signEd25519(VALIDATOR_KEYS[i]!.privateKey, changeMessage(chain.genesis.chainId, change))) })) });
     expect(chain.run('bank', 'validators.change', signedBy([0, 1, 2]))).toMatchObject({ code: 'NotPermitted', reason: expect.stringContaining('NodeRemoval') as string });
     expect(chain.run('bank', 'validators.change', signedBy([1, 2, 3]))).toMatchObject({ code: 'SetChanged' });

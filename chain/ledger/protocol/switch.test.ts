@@ -28,7 +28,7 @@ const isOnRecord = () => chain.record(governanceKeys.removal(`validator/${REMOVE
 function bySignatures(what: 'add' | 'remove'): void {
   const { hash: expectedSetHash, since: expectedSince } = latestSet(chain.state);
   const [add, remove] = what === 'add' ? [[{ ...validators.set.validators[3]!, endpoint: '127.0.0.1:1' }], []] : [[], [REMOVED.publicKey]];
-  const change = { expectedSetHash, expectedSince, add, remove, reason: 'a test' };
+  const change = { expectedSetHash, expectedSince, add, remove, reason: 'a test', ...(protocolAt(chain.state, chain.header.height + 1) >= 2 ? { expiresAt: chain.nextTime + 60_000 } : {}) };
   const signatures = VALIDATOR_KEYS.slice(0, 3).map(({ publicKey, privateKey }) => ({ validator: publicKey, signature: toHex(signEd25519(privateKey, changeMessage(chain.genesis.chainId, change))) }));
   if (what === 'add') chain.run('bank', 'stake.bond', { account: REMOVED.publicKey, name: 'back', amount: 500 * BPI });
   expect(chain.run('bank', 'validators.change', { ...change, signatures }).code).toBe('SetChanged');

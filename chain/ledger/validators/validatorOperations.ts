@@ -22,6 +22,7 @@ import { addSet, latestSet, TAKES_EFFECT_AFTER } from './validatorSets.js';
 
 function change({ id, payload, state, block }: Operation<'validators.change'>): Effect {
   const latest = latestSet(state);
+  if (protocolAt(state, block.height) >= 2) mustNotHaveExpired(payload, block);
   mustBeTimely(latest, payload, block);
   changedSet(latest.set, payload);
   mustQualify(state, block, payload.add);
@@ -68,8 +69,12 @@ function mustBeInForce({ since }: ValidatorSetRecord, { height }: BlockContext):
     throw new Refusal('ChangePending', `the last change takes effect at block ${since}; propose the next one on top of its set from then on`);
 }
 
-function mustBeTimely(latest: ValidatorSetRecord, { expectedSetHash, expectedSince, expiresAt = Infinity }: ValidatorsChange, block: BlockContext): void {
-  if (block.timestamp >= expiresAt) throw new Refusal('TooLate', `expiresAt: the change could be made until ${new Date(expiresAt).toISOString()}; propose it anew`);
+function mustNotHaveExpired({ expiresAt }: ValidatorsChange, { timestamp }: BlockContext): void {
+  if (expiresAt === undefined) throw new Refusal('TooLate', 'expiresAt is missing: a change without it could be made under protocol version 1 only; propose it anew');
+  if (timestamp >= expiresAt) throw new Refusal('TooLate', `expiresAt: the change could be made until ${new Date(expiresAt).toISOString()}; propose it anew`);
+}
+
+function mustBeTimely(latest: ValidatorSetRecord, { expectedSetHash, expectedSince }: ValidatorsChange, block: BlockContext): void {
   mustBeInForce(latest, block);
   const { since, hash } = latest;
   if (expectedSetHash !== hash)

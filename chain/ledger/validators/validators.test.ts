@@ -38,7 +38,7 @@ const cheap = (size: number) => {
 
 function unsigned(chain: TestChain, changes: Partial<UnsignedValidatorsChange> = {}): UnsignedValidatorsChange {
   const { hash, since } = latestSet(chain.state);
-  return { expectedSetHash: hash, expectedSince: since, add: [], remove: [], reason: 'a test', ...changes };
+  return { expectedSetHash: hash, expectedSince: since, add: [], remove: [], reason: 'a test', ...(chain.genesis.protocol === 2 ? { expiresAt: chain.nextTime + 60_000 } : {}), ...changes };
 }
 const signedBy = (chainId: string, change: UnsignedValidatorsChange, signers: string[]): ValidatorsChange => ({
   ...change,
@@ -272,7 +272,7 @@ it('stake that somebody else bonds gives an account no role, since version 2', (
   expect(chain.record<AccountRecord>(stateKeys.account(account))!.roles).toEqual(['party']);
 });
 
-it('a change that was refused and is public cannot be sent after its date, nor without it', () => {
+it('a change that was refused and is public cannot be sent after its date, nor with another; and none can without a date', () => {
   const { validatorSet, economics } = cheap(4).genesis;
   const chain = new TestChain(testGenesis({ validatorSet, economics, protocol: 2 }));
   const until = (ms: number) => signed(chain, { add: [member(4)], expiresAt: chain.nextTime + ms });
@@ -280,5 +280,6 @@ it('a change that was refused and is public cannot be sent after its date, nor w
   expect(run(chain, { ...undated, expiresAt: expiresAt! }).code).toBe('InsufficientStake');
   bond(chain, 4);
   expect(chain.run('operator', 'validators.change', { ...undated, expiresAt: expiresAt! }, expiresAt).code).toBe('TooLate');
-  expect([run(chain, undated).code, run(chain, until(1)).code]).toEqual(['BadSetSignature', 'SetChanged']);
+  expect([run(chain, { ...undated, expiresAt: chain.nextTime + 60_000 }).code, run(chain, undated).code]).toEqual(['BadSetSignature', 'TooLate']);
+  expect(run(chain, until(1)).code).toBe('SetChanged');
 });
