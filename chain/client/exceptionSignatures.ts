@@ -6,6 +6,7 @@ import { notThisChain } from '../../api/notThisChain.js';
 import { sha256OfJson } from '../../crypto/canonicalJson.js';
 import { signEd25519, verifyEd25519Hex } from '../../crypto/ed25519.js';
 import { concatBytes, fromHex, toHex, utf8 } from '../../crypto/encoding.js';
+import { protocolOf, type PolicySet } from '../../policy/types.js';
 import type { AccountKey } from './keyFile.js';
 import { withdrawalErrors } from './withdrawals.js';
 
@@ -41,3 +42,7 @@ export function exceptionErrorsOn({ chainId, protocol }: { chainId: string; prot
     ...withdrawalErrors(chainId, name, spec),
   ];
 }
+
+/** The same by the policies in force. Those of the genesis name no version, whichever the chain has: then the ledger is left to say what is too new. */
+export const exceptionErrorsBy = (chainId: string, set: PolicySet, name: string, spec: PolicyExceptionSpec): FieldError[] =>
+  exceptionErrorsOn({ chainId, protocol: set.policyHeight === 0 ? Infinity : protocolOf(set) }, name, spec);

@@ -10,7 +10,7 @@ import { nameErrors } from '../../api/validate/labelSyntax.js';
 import { withoutNulls } from '../../api/withoutNulls.js';
 import { verifyAgreementSignatures } from '../../chain/client/agreementSignatures.js';
 import { disputeSignatureErrors } from '../../chain/client/disputeObject.js';
-import { exceptionErrorsOn } from '../../chain/client/exceptionSignatures.js';
+import { exceptionErrorsBy } from '../../chain/client/exceptionSignatures.js';
 import { hashOfJson } from '../../chain/client/hashOfJson.js';
 import { proposalSignatureErrors } from '../../chain/client/proposalObject.js';
 import { appliedErrors } from '../../policy/appliedErrors.js';
@@ -23,7 +23,7 @@ import { whyNotTaken } from '../../policy/missingApprovals.js';
 import { unknownParameters, validateApplied } from '../../policy/obligationParameters.js';
 import type { PodLike } from '../../policy/pod/podLike.js';
 import { readTemplate } from '../../policy/pod/readTemplate.js';
-import { protocolOf, type AdmissionFacts, type PolicySet, type Violation } from '../../policy/types.js';
+import type { AdmissionFacts, PolicySet, Violation } from '../../policy/types.js';
 import { guard } from '../../policy/violation.js';
 import { notEnforced, workloadGuards } from '../../policy/workloadGuards.js';
 import type { AdmissionRequest } from '../admission/review.js';
@@ -53,7 +53,7 @@ function meaningErrors(resource: Resource, old: Resource | undefined, { client }
     case 'Agreement':
       return [...otherChain((resource as Agreement).spec.terms, chainId), ...verifyAgreementSignatures((resource as Agreement).spec).errors]; // missing ones leave a draft
     case 'PolicyException':
-      return exceptionErrorsOn({ chainId, protocol: protocolOf(client.policySet()) }, resource.metadata.name ?? '', (resource as PolicyException).spec);
+      return exceptionErrorsBy(chainId, client.policySet(), resource.metadata.name ?? '', (resource as PolicyException).spec);
     case 'Proposal':
       return [...proposedErrors(resource as Proposal, old as Proposal | undefined), ...proposalSignatureErrors(chainId, (resource as Proposal).spec)];
     case 'Dispute':

@@ -4,7 +4,7 @@ import type { Agreement, BisoPolicy, EncCluster, PolicyException, Resource, Reso
 import { API_VERSION, KINDS, type Kind } from '../../../api/labels.js';
 import { withDefaults } from '../../../api/defaults.js';
 import { agreementHash } from '../../../chain/client/agreementSignatures.js';
-import { exceptionErrorsOn, exceptionSignatureErrors } from '../../../chain/client/exceptionSignatures.js';
+import { exceptionErrorsBy, exceptionSignatureErrors } from '../../../chain/client/exceptionSignatures.js';
 import { SUPPORTED_PROTOCOL } from '../../../chain/ledger/protocol/protocol.js';
 import { appliedErrors } from '../../../policy/appliedErrors.js';
 import { policyWarnings, ruleWarnings } from '../../../policy/appliedWarnings.js';
@@ -27,7 +27,7 @@ function meaningErrors(resource: Resource, base: PolicySet | undefined, chainId:
       return appliedErrors(resource as BisoPolicy | TrafficRule, base);
     case 'PolicyException': {
       const [{ name }, spec] = [resource.metadata, withDefaults('PolicyException', resource.spec as PolicyException['spec'])];
-      return base && chainId !== undefined ? exceptionErrorsOn({ chainId, protocol: protocolOf(base) }, name, spec) : exceptionSignatureErrors(name, spec);
+      return base && chainId !== undefined ? exceptionErrorsBy(chainId, base, name, spec) : exceptionSignatureErrors(name, spec);
     }
     default:
       return [];
