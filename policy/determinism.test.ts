@@ -50,7 +50,7 @@ function decisions(protocol: number): string {
  */
 const AGREED = [
   [1, '8780aaab369be224c3f3c74039bf2099a145a10460a83baf154c15c148a0c397'],
-  [2, 'ff8b0a9f89eccac00b76f1cd1e320d8f610ecfab4f5cc81ccfc2b071957bc33c'],
+  [2, '3a0bb819c458fab0207ab5dcda1e49770e7d28e1e691cc9ca47d9b032c7d7ee3'],
 ] as const;
 
 describe.each(AGREED)('verdicts and placements under protocol version %i', (protocol, agreed) => {

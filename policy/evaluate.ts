@@ -124,6 +124,7 @@ function verdictOf(set: PolicySet, facts: AdmissionFacts, findings: Findings, { 
     decision,
     light,
     policyHeight: set.policyHeight,
+    ...(protocolOf(set) >= 2 ? { protocol: 2 } : {}),
     legal,
     // Until version 2, what refuses could be missing in the list, behind what is only warned of, and nobody saw what to do about a running pod.
     violations: (protocolOf(set) >= 2 ? [...refusing, ...agreementsLast] : all).slice(0, whole ? undefined : MAX_LISTED),

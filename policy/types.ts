@@ -239,6 +239,8 @@ export interface Verdict {
   decision: 'allow' | 'refuse';
   light: Light;
   policyHeight: number;
+  /** The version of the rules by which it was worked out; absent for 1. A program that lacks those of the set so gives itself away, and is not taken for a liar. */
+  protocol?: 2;
   legal: { compliant: boolean; agreements: string[]; reason: string };
   violations: Violation[];
   /** Audit-action violations and Yellow notices: shown to the user, never refuse. */

@@ -134,7 +134,8 @@ describe('a transaction of a form that protocol version 2 brought', () => {
     expect(select([raw])).toMatchObject({ transactions: [], dropped: [{ error: { code: 'TooNew' } }] });
     expect(() => chain.execute([raw])).toThrow(expect.objectContaining({ code: 'TooNew', field: 'transactions[0]' }));
     chain = new ReadyChain({}, testGenesis({ protocol: 2 }));
-    expect([check(raw), select([raw]).transactions]).toMatchObject([{ raw }, [raw]]);
+    const anew = sign();
+    expect([check(anew), select([anew]).transactions]).toMatchObject([{ raw: anew }, [anew]]);
   });
 
   it('keeps out nothing that an upgraded network needs until then', () => {

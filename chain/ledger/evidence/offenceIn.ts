@@ -10,6 +10,7 @@ import { policySetAt } from '../policySet/policySet.js';
 import { protocolAt } from '../protocol/protocol.js';
 import { recordAt, type StateReader } from '../state.js';
 import { TransactionReader, type ReadTransaction } from '../transactionReader.js';
+import { EVIDENCE_WINDOW } from './evidenceOperations.js';
 
 export interface FoundOffence {
   id: string;
@@ -26,8 +27,10 @@ export function offenceIn(state: StateReader, { chainId, height }: { chainId: st
   const refusal = (code: RefusalCode, reason: string) => (protocol < 2 ? new Refusal(code, `raw: ${reason}`) : new Refusal('NotConflicting', `raw: gives nobody away; ${EVIDENCE}`));
   const read = new TransactionReader(1).read(raw);
   if (read instanceof LedgerError) throw refusal('BadEvidence', `${read.code}: ${read.message}`);
-  const { chainId: of, sender: account } = read.transaction.body;
+  const { chainId: of, sender: account, validUntil } = read.transaction.body;
   if (of !== chainId) throw refusal('BadEvidence', `is a transaction of chain "${of}", this is "${chainId}"`);
+  // Or whoever keeps those of one mishap could have it punished again and again.
+  if (protocol >= 2 && validUntil < height - EVIDENCE_WINDOW) throw new Refusal('StaleEvidence', `raw: validUntil is ${validUntil}; evidence is heard for ${EVIDENCE_WINDOW} heights, this is block ${height}`);
   const found = faultOf(state, read, protocol);
   if (found === undefined) throw refusal('NotConflicting', `a correct party may have signed transaction ${read.id}; evidence is a verdict that replay contradicts, or a forged attestation`);
   return { id: read.id, account, ...found };
@@ -45,11 +48,11 @@ function faultOf(state: StateReader, { transaction }: ReadTransaction, protocol:
   switch (body.type) {
     case 'admission.verdict': {
       const { facts, verdict } = body.payload as Payloads['admission.verdict'];
-      return contradicted(body.sender, verdict, evaluate(setAt(state, verdict.policyHeight), facts));
+      return contradicted(body.sender, verdict, evaluate(setAt(state, verdict.policyHeight), facts), protocol);
     }
     case 'flow.decision': {
       const { request, verdict } = body.payload as Payloads['flow.decision'];
-      return contradicted(body.sender, verdict, evaluateFlow(setAt(state, verdict.policyHeight), request));
+      return contradicted(body.sender, verdict, evaluateFlow(setAt(state, verdict.policyHeight), request), protocol);
     }
     case 'node.commit': {
       const { name, attestationProof } = body.payload as Payloads['node.commit'];
@@ -63,9 +66,9 @@ function faultOf(state: StateReader, { transaction }: ReadTransaction, protocol:
   }
 }
 
-/** A verdict is a receipt of what the policies say; a false one is tampering. Other words for the same answer, as a program of another version may use, are not. */
-function contradicted(sender: string, { decision, light }: Verdict, own: Verdict): ReturnType<typeof faultOf> {
-  if (decision === own.decision && light === own.light) return undefined;
+/** A verdict is a receipt of what the policies say; a false one is tampering. Other words for the same answer, as a program of another version may use, are not; nor is an answer by the rules of another version. */
+function contradicted(sender: string, { decision, light, protocol: rules }: Verdict, own: Verdict, protocol: number): ReturnType<typeof faultOf> {
+  if ((decision === own.decision && light === own.light) || (protocol >= 2 && rules !== own.protocol)) return undefined;
   return { subject: `account/${sender}`, offence: 'receiptTampering', what: `the verdict says ${decision} (${light}), replay gives ${own.decision} (${own.light})` };
 }
 

@@ -17,6 +17,8 @@ import { floodOf, signedBy } from '../testing/testEvidence.js';
 import { nodeCommit } from '../testing/samplePayloads.js';
 import { BPI, keyOf, validators } from '../testing/testGenesis.js';
 import { transactionId } from '../transaction.js';
+import { EVIDENCE_WINDOW } from './evidenceOperations.js';
+import { offenceIn } from './offenceIn.js';
 import { proofKey } from './proofOperations.js';
 
 let chain: GovernedChain;
@@ -69,6 +71,21 @@ describe('a signed transaction', () => {
     const { facts, verdict } = chain.verdict(chain.facts('a'));
     expect(prove(chain.sign('bank', 'admission.verdict', { facts, verdict: { ...verdict, decision: 'refuse' } }))).toMatchObject({ outcome: 'refused', code: 'NotConflicting' });
     expect(prove(falseVerdict())).toMatchObject({ outcome: 'applied', code: 'EvidenceRecorded' });
+  });
+
+  it('of a program that lacks the rules in force is refused, and no evidence', () => {
+    chain = new GovernedChain(governedGenesis({ protocol: 2 }));
+    const { facts, verdict: { protocol: _protocol, ...verdict } } = chain.verdict(chain.facts('a'));
+    expect(chain.run('webhook', 'admission.verdict', { facts, verdict })).toMatchObject({ code: 'VerdictMismatch', reason: expect.stringContaining('verdict.protocol is absent') as string });
+    expect(prove(chain.sign('webhook', 'admission.verdict', { facts, verdict: { ...verdict, decision: 'refuse', light: 'Red' } })).code).toBe('NotConflicting');
+  });
+
+  it('that has expired long ago is evidence by version 1 only', () => {
+    const after = (blocks: number) => offenceIn(chain.state, { chainId: chain.genesis.chainId, height: 500 + blocks }, falseVerdict({ validUntil: 500 })).offence;
+    expect(after(EVIDENCE_WINDOW + 1)).toBe('receiptTampering');
+    chain = new GovernedChain(governedGenesis({ protocol: 2 }));
+    expect(after(EVIDENCE_WINDOW)).toBe('receiptTampering');
+    expect(() => after(EVIDENCE_WINDOW + 1)).toThrow(/evidence is heard for 100000 heights/);
   });
 
   it.each([[1, 'EvidenceRecorded'], [2, 'NotConflicting']])('with a forged attestation, by a key that may commit no node, is by version %i %s', (protocol, code) => {
