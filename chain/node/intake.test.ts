@@ -43,10 +43,12 @@ const ids = (answer: { acknowledgements: { transactionId: string }[] }) => answe
 
 describe('Intake', () => {
   it.each([
-    [1, false],
-    [2, true],
-  ])('lets a heartbeat wait for the next block only where no validator of 0.1.0 can take part: protocol version %i, %s', async (protocol, waits) => {
-    const metered = meteredChain(1, protocol);
+    [1, 2_000, false],
+    [2, 2_000, true],
+    [2, 40_000, false],
+  ])('lets a heartbeat wait for the next block only where no validator of 0.1.0 can take part, and that is of the same slot: protocol version %i, blocks every %i ms, %s', async (protocol, blockTimeMs, waits) => {
+    const usual = meteredChain(1, protocol);
+    const metered = { ...usual, genesis: genesisWith(usual, { consensus: { ...usual.genesis.consensus, blockTimeMs } }) };
     const { intake, pool, stop } = await start({ genesis: metered.genesis });
     await intake.submit([testTransaction(metered, 'node.heartbeat', { participant: 'node/eu-1' })]);
     expect([...pool.all()]).toMatchObject([{ unhurried: waits, patient: waits }]);

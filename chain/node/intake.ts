@@ -12,8 +12,9 @@ import { acknowledgementMessage, acknowledgementsMessage } from '../signedMessag
 import { isPatient, isPerishable, isUnhurried, namespaceJudged, podLetIn, podPlaced } from '../patience.js';
 import { checkTransaction, type CheckContext } from '../ledger/checkTransaction.js';
 import { LedgerError } from '../ledger/ledgerError.js';
+import { agreedParameters } from '../ledger/parameters/parameters.js';
 import { protocolAt } from '../ledger/protocol/protocol.js';
-import { recordAt } from '../ledger/state.js';
+import { Overlay, recordAt } from '../ledger/state.js';
 import { idOfText, parseTransaction } from '../ledger/transaction.js';
 import type { ReadTransaction } from '../ledger/transactionReader.js';
 import { stateKeys, type AccountRecord, type Acknowledgement, type Payloads } from '../types.js';
@@ -200,10 +201,17 @@ export class Intake {
 
   #entry({ id, raw, leaf, transaction: { body } }: ReadTransaction, own: boolean, durable: Promise<void>): Waiting {
     const { type, payload, sender, validUntil } = body;
-    // A validator of 0.1.0 expects a block for everything, and would have left the round when that comes: it would lose its share of the seals.
-    const unhurried = isUnhurried(type) && protocolAt(this.chain.state, this.chain.height + 1) >= 2;
+    const unhurried = isUnhurried(type) && this.#mayWaitForEmptyBlock();
     const [letsIn, places, namespace] = [podLetIn(type, payload), podPlaced(type, payload), namespaceJudged(type, payload)];
     return { id, raw, leaf: toHex(leaf), sender, isStranger: this.#isStranger(sender), isPerishable: isPerishable(type), validUntil, patient: unhurried || isPatient(type, payload), unhurried, letsIn, places, namespace, since: performance.now(), bytes: Buffer.byteLength(raw), own, durable };
+  }
+
+  #mayWaitForEmptyBlock(): boolean {
+    const { state, height, genesis } = this.chain;
+    // A validator of 0.1.0 expects a block for everything, and would have left the round when that comes: it would lose its share of the seals.
+    if (protocolAt(state, height + 1) < 2) return false;
+    // A heartbeat is sent after the first block of a slot, and counts for the slot of the block that has it.
+    return 2 * genesis.consensus.blockTimeMs < agreedParameters(new Overlay(state), genesis).heartbeatMs;
   }
 
   /** Whoever bonds for a key opens an account for it, with the role `validator` alone. */
