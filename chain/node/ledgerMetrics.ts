@@ -1,7 +1,7 @@
 // What a validator's metrics say of the ledger; read from the state when they are asked for.
 import { Gauge, type Registry } from 'prom-client';
 import { MICRO_PER_BPI } from '../../api/amounts.js';
-import { accountOf } from '../ledger/accounts/money.js';
+import { poolOf } from '../ledger/accounts/money.js';
 import { stakeForNode } from '../ledger/nodes/nodeOperations.js';
 import type { BlockContext } from '../ledger/operation.js';
 import { parametersIn } from '../ledger/parameters/parameters.js';
@@ -10,6 +10,7 @@ import { hourOf } from '../ledger/rewards/participants.js';
 import { nodesBehind } from '../ledger/staking/liability.js';
 import { Overlay, type StateReader } from '../ledger/state.js';
 import { clusterEnd } from '../ledger/termination/clusterEnd.js';
+import { latestSet } from '../ledger/validators/validatorSets.js';
 import { stateKeys, type AccountRecord, type Role } from '../types.js';
 import type { ChainState } from './chainState.js';
 
@@ -22,6 +23,7 @@ const isOfProgram = ({ roles }: AccountRecord) => roles.some((role) => PROGRAMS.
 
 export class LedgerMetrics {
   readonly #end: Gauge;
+  readonly #pool: Gauge;
   readonly #balance: Gauge;
   readonly #stake: Gauge;
   readonly #needed: Gauge;
@@ -30,26 +32,29 @@ export class LedgerMetrics {
   constructor(registry: Registry) {
     const gauge = (name: string, help: string, labelNames = ['account', 'key']) => new Gauge({ name, help, labelNames, registers: [registry] });
     this.#end = gauge('bpci_cluster_end_timestamp_seconds', 'When the cluster ends if nothing changes, or has ended; absent while no end is in sight', ['cause']);
-    this.#balance = gauge('bpci_account_balance', 'BPI for fees, of each operator, webhook and node operator');
+    this.#pool = gauge('bpci_pool_balance', 'BPI that are left for rewards beyond the fees, and in the insurance fund', ['pool']);
+    this.#balance = gauge('bpci_account_balance', 'BPI for fees, of each validator, operator, webhook and node operator');
     this.#stake = gauge('bpci_account_stake', 'BPI of its stake');
-    this.#needed = gauge('bpci_account_stake_needed', 'BPI of stake without which none of its nodes can be committed again');
+    this.#needed = gauge('bpci_account_stake_needed', 'BPI of stake without which none of its nodes can be committed again, and a validator earns nothing');
   }
 
   /** Without a head, they say nothing. */
   read(head: LedgerHead | undefined): void {
-    for (const gauge of [this.#end, this.#balance, this.#stake, this.#needed]) gauge.reset();
+    for (const gauge of [this.#end, this.#pool, this.#balance, this.#stake, this.#needed]) gauge.reset();
     if (!head) return;
     const state = new Overlay(head.state);
     const end = clusterEnd(state, head.genesis);
     if (end) this.#end.set({ cause: end.cause }, end.at / 1_000);
+    for (const pool of ['rewards', 'insurance'] as const) this.#pool.set({ pool }, poolOf(state, pool) / MICRO_PER_BPI);
     const block = blockAt(state, head);
-    for (const key of this.#keys(head)) {
-      const account = accountOf(state, key);
-      if (!isOfProgram(account)) continue;
+    const validators = new Set(latestSet(state).set.validators.map(({ ed25519PublicKey }) => ed25519PublicKey));
+    for (const key of validators.union(new Set(this.#keys(head)))) {
+      const account = state.read<AccountRecord>(stateKeys.account(key));
+      if (!account || !(validators.has(key) || isOfProgram(account))) continue;
       const labels = { account: account.name, key };
       this.#balance.set(labels, account.balance / MICRO_PER_BPI);
       this.#stake.set(labels, account.stake / MICRO_PER_BPI);
-      this.#needed.set(labels, (nodesBehind(state, block, key) * stakeForNode(block)) / MICRO_PER_BPI);
+      this.#needed.set(labels, (nodesBehind(state, block, key) * (isOfProgram(account) ? stakeForNode(block) : block.parameters.minimumStake)) / MICRO_PER_BPI);
     }
   }
 

@@ -83,10 +83,20 @@ describe('of the ledger', () => {
     expect(await own()).toEqual(['bpci_account_balance 1000', 'bpci_account_stake 925', 'bpci_account_stake_needed 1000']);
   });
 
-  it('tells only of the accounts of programs, also of a new one, and no longer of one that was replaced', async () => {
+  it('tells of the account of a validator, and of the pools', async () => {
+    const world = new EconomyWorld();
+    const key = world.block.genesis.validatorSet.validators[0]!.ed25519PublicKey;
+    world.state.write(stateKeys.account(key), { name: 'newcomer', roles: ['validator'], balance: BPI, stake: 499 * BPI });
+    const own = (await linesOf(world, 'bpci_account_')()).filter((line) => line.includes(key)).map((line) => line.replace(/{.*}/, ''));
+    expect(own).toEqual(['bpci_account_balance 1', 'bpci_account_stake 499', 'bpci_account_stake_needed 500']);
+    const { rewardPool, insuranceFund } = world.block.genesis.economy!;
+    expect(await linesOf(world, 'bpci_pool_')()).toEqual([`bpci_pool_balance{pool="rewards"} ${rewardPool / BPI}`, `bpci_pool_balance{pool="insurance"} ${insuranceFund / BPI}`]);
+  });
+
+  it('tells of no other accounts but those of programs, also of a new one, and no longer of one that was replaced', async () => {
     const world = new EconomyWorld();
     const lines = linesOf(world, 'bpci_account_balance');
-    const names = async () => (await lines()).map((line) => /account="(.*?)"/.exec(line)![1]).sort();
+    const names = async () => (await lines()).map((line) => /account="(.*?)"/.exec(line)![1]!).filter((name) => !name.startsWith('validator-')).sort();
     expect(await names()).toEqual(['node-operator', 'operator', 'owner-a', 'owner-b', 'poor', 'webhook']);
     world.state.write(stateKeys.account(keyOf('owner-a').publicKey), { name: 'owner-a', roles: [], balance: 0, stake: 0 });
     world.state.write(stateKeys.account('00'.repeat(32)), { name: 'heir', roles: ['webhook'], balance: 0, stake: 0 });
