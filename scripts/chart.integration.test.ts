@@ -38,6 +38,19 @@ describe('with validators of other parties', () => {
     expect((await render({ replicas: 2, external: ['c', 'd'].map((name) => partner(name)) })).stderr).not.toMatch(/the webhooks can ask/);
   });
 
+  it.each([
+    { replicas: 2, others: 2, asked: 0, lost: 0, drained: 0 },
+    { replicas: 2, others: 2, asked: 1, lost: 0, drained: 1 },
+    { replicas: 3, others: 4, asked: 0, lost: 0, drained: 0 },
+    { replicas: 3, others: 4, asked: 1, lost: 0, drained: 1 },
+    { replicas: 3, others: 4, asked: 4, lost: 0, drained: 2 },
+    { replicas: 3, others: 3, asked: 0, lost: 0, drained: 1 },
+    { replicas: 3, others: 3, asked: 0, lost: 1, drained: 0 },
+  ])('lets $drained of $replicas be drained beside $others others, of which $asked can be asked, and $lost lost', async ({ replicas, others, asked, lost, drained }) => {
+    const external = Array.from({ length: others }, (_, index) => partner(`p${index}`, index < asked ? { apiPort: 8_001 } : {}));
+    expect((await render({ replicas, lost, external })).stdout).toMatch(new RegExp(`kind: PodDisruptionBudget\nmetadata:\n  name: mainnet-validator\n(  .*\n)+spec:\n  maxUnavailable: ${drained}\n`));
+  });
+
   it('asks those that answer elsewhere, too, and lets the programs reach them', async () => {
     const { stdout } = await render({ replicas: 1, external: [partner('b', { apiPort: 8_001 }), partner('c'), partner('d')] });
     expect(stdout).toContain('--chain-endpoints=http://mainnet-validator-0.mainnet-members:21001,http://b.example:8001\n');

@@ -51,6 +51,7 @@ validators:
   # Validators outside this cluster, of another party: how they are reached, and their public keys (bpci validators introduce). They count as members.
   # host: a name or an address; one of IPv6 without brackets, if the pods have both kinds and it listens on :: (its node.json).
   # apiPort: of their HTTP API, if the programs here may ask it, too. They must where fewer than f+1 validators are here, as with one of each party.
+  # Name it where just f+1 are here, too, as 2 of 4: with no more to ask, admission pauses while one restarts, and none may be drained.
   # - { name: partner-0, host: validator.partner.example, peerPort: 21300, apiPort: 21001, keys: { ed25519PublicKey: …, blsPublicKey: …, blsProofOfPossession: … } }
   external: []
   # Members of the set besides all these: whose keys are lost, and whom no vote has removed yet (docs/operations/lost-keys.md). They raise the quorum,

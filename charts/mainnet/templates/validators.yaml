@@ -3,6 +3,8 @@
 {{- $members := add $living (int .Values.validators.lost) }}
 {{- /* Two thirds, or chain.finalityThreshold percent where that is more; rounded up. */ -}}
 {{- $quorum := max (div (add (mul 2 $members) 2) 3) (div (add (mul $members (int .Values.chain.finalityThreshold)) 99) 100) }}
+{{- /* Those that the programs can ask, beyond the f+1 that acknowledge each verdict. */ -}}
+{{- $spareAsked := sub (len (splitList "," (include "mainnet.endpoints" .))) (add1 (div (sub $members 1) 3)) }}
 {{- $component := dict "root" . "component" "validator" }}
 apiVersion: apps/v1
 kind: StatefulSet
@@ -82,7 +84,7 @@ spec:
   volumeClaimTemplates:
     {{- include "mainnet.claim" (dict "root" . "component" "validator" "storage" .Values.validators.storage) | nindent 4 }}
 ---
-# As many may be gone as the chain can do without: none of 1 or 3, whose nodes are drained with --disable-eviction, and nothing is placed meanwhile.
+# As many may be gone as the chain and admission can do without: none of 1 or 3, whose nodes are drained with --disable-eviction, and nothing is placed meanwhile.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
@@ -90,7 +92,7 @@ metadata:
   namespace: {{ .Release.Namespace }}
   labels: {{- include "mainnet.labels" . | nindent 4 }}
 spec:
-  maxUnavailable: {{ max 0 (sub $living $quorum) }}
+  maxUnavailable: {{ max 0 (min (sub $living $quorum) $spareAsked) }}
   # Nobody loses by it, and by default it would hold up the drain of its node when others are missing, too.
   unhealthyPodEvictionPolicy: AlwaysAllow
   selector:
