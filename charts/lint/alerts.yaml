@@ -12,7 +12,12 @@ tests:
       - { series: 'bpci_validator_missing{pod="validator-1",validator="validator-0"}', values: 1x180 }
       - { series: 'bpci_volume_free_bytes{pod="validator-0"}', values: 21x180 }
       - { series: 'bpci_volume_size_bytes{pod="validator-0"}', values: 100x180 }
-      - { series: bpci_height, values: 100+15x180 }
+      - { series: 'bpci_height{pod="mainnet-validator-0"}', values: 100+15x180 }
+      # An upgrade takes one after the other away for two minutes, and each comes back at another address.
+      - { series: 'bpci_height{pod="mainnet-validator-1",instance="old"}', values: 100+15x19 stale }
+      - { series: 'bpci_height{pod="mainnet-validator-1",instance="new"}', values: _x24 460+15x156 }
+      - { series: 'bpci_height{pod="mainnet-validator-2"}', values: 100+15x23 stale _x3 520+15x152 }
+      - { series: 'bpci_height{pod="mainnet-validator-3"}', values: 100+15x27 stale _x3 580+15x148 }
       - { series: 'bpci_height{container="relay",pod="relay-0"}', values: 95+15x180 }
       # A validator may drop blocks, and a relay may have begun with a snapshot long ago.
       - { series: 'bpci_oldest_block{container="validator",pod="validator-0"}', values: 1+15x180 }
@@ -54,6 +59,10 @@ tests:
       - { series: 'bpci_halted{pod="validator-1"}', values: 0x19 1x160 }
       - { series: 'bpci_validator_missing{pod="validator-0",validator="validator-2"}', values: 0x19 1x160 }
       - { series: 'bpci_validator_missing{pod="validator-1",validator="validator-2"}', values: 0x19 1x160 }
+      - { series: 'bpci_height{pod="mainnet-validator-0"}', values: &halting 1+15x19 286x160 }
+      - { series: 'bpci_height{pod="mainnet-validator-1"}', values: *halting }
+      - { series: 'bpci_height{pod="mainnet-validator-2"}', values: 1+15x19 stale }
+      - { series: 'bpci_height{pod="mainnet-validator-3"}', values: *halting }
       - { series: 'bpci_volume_free_bytes{pod="validator-0"}', values: 21x19 19x160 }
       - { series: 'bpci_volume_size_bytes{pod="validator-0"}', values: 100x180 }
       - { series: 'bpci_height{container="relay",pod="relay-0"}', values: 1+15x19 286x160 }
@@ -125,6 +134,33 @@ tests:
       - { expr: 'count(ALERTS{alertname="RelayMissing",alertstate="firing"})', eval_time: 31m, exp_samples: [{ value: 1 }] }
       - { expr: 'count_over_time(ALERTS{alertname="RelayMissing"}[35m])', eval_time: 90m, exp_samples: [] }
 
+  - name: a validator here is missing though nobody tells of it, also in a crash loop; not one that waits to be voted in
+    interval: 30s
+    input_series:
+      - { series: 'bpci_height{pod="mainnet-validator-0"}', values: 1+15x60 }
+      - { series: 'bpci_height{pod="mainnet-validator-1"}', values: 1+15x19 stale }
+      - { series: 'bpci_height{pod="mainnet-validator-2"}', values: 1+15x19 stale _x7 286 stale _x7 286 stale _x7 286 stale _x7 286 stale }
+      - { series: 'bpci_height{pod="mainnet-validator-3"}', values: 0x60 }
+    promql_expr_test:
+      # For how many minutes.
+      - expr: sum by (validator) (count_over_time(ALERTS{alertname="ValidatorMissing",alertstate="firing"}[30m])) / 2
+        eval_time: 30m
+        exp_samples:
+          - { labels: '{validator="mainnet-validator-1"}', value: 15.5 }
+          - { labels: '{validator="mainnet-validator-2"}', value: 15.5 }
+
+  - name: a validator of which others tell is missing once, also under the name of a new key
+    interval: 30s
+    input_series:
+      - { series: 'bpci_height{pod="mainnet-validator-0"}', values: 1+15x60 }
+      - { series: 'bpci_height{pod="mainnet-validator-1"}', values: 1+15x60 }
+      - { series: 'bpci_height{pod="mainnet-validator-2"}', values: 1+15x19 stale }
+      - { series: 'bpci_height{pod="mainnet-validator-3"}', values: 1+15x60 }
+      - { series: 'bpci_validator_missing{pod="mainnet-validator-0",validator="mainnet-validator-2-0a1b2c3d"}', values: 0x19 1x40 }
+      - { series: 'bpci_validator_missing{pod="mainnet-validator-1",validator="mainnet-validator-2-0a1b2c3d"}', values: 0x19 1x40 }
+    promql_expr_test:
+      - { expr: 'count(ALERTS{alertname="ValidatorMissing",alertstate="firing"})', eval_time: 30m, exp_samples: [{ value: 1 }] }
+
   - name: few large transactions fill the mempool
     interval: 30s
     input_series:
@@ -178,4 +214,5 @@ tests:
           - { labels: '{alertname="ChainHalted"}', value: 1 }
           - { labels: '{alertname="OperatorMissing"}', value: 1 }
           - { labels: '{alertname="RelayMissing"}', value: 1 }
+          - { labels: '{alertname="ValidatorMissing"}', value: 4 }
           - { labels: '{alertname="WebhookErring"}', value: 1 }

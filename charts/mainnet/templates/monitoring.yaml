@@ -45,12 +45,19 @@ spec:
             runbook_url: {{ $runbooks }}/cluster-ending.md
         - alert: ValidatorMissing
           {{- /* Of two here, one can tell of the other. One in a crash loop is back for a moment every five minutes. */}}
-          expr: {{ printf "count by (validator) (bpci_validator_missing == 1) > %[1]d or count by (validator) (bpci_validator_missing and avg_over_time(bpci_validator_missing[30m]) > 0.5) > %[1]d" (ternary 1 0 (ge (int .Values.validators.replicas) 3)) | quote }}
+          {{- $missed := printf "count by (validator) (bpci_validator_missing == 1) > %[1]d or count by (validator) (bpci_validator_missing and avg_over_time(bpci_validator_missing[30m]) > 0.5) > %[1]d" (ternary 1 0 (ge (int .Values.validators.replicas) 3)) }}
+          {{- /* Too few may be left to tell, as of a single one here. By name, for a count stays too low through a whole upgrade. */}}
+          {{- $pods := list }}
+          {{- range until (int .Values.validators.replicas) }}
+          {{- $pods = append $pods (printf "label_replace(vector(1), 'validator', '%s-validator-%d', '', '')" $name .) }}
+          {{- end }}
+          {{- $reporting := "label_replace(bpci_height and on (pod) bpci_height offset 1m, 'validator', '$1', 'pod', '(.*)')" }}
+          expr: {{ printf "%s or on () ((%s) unless on (validator) %s)" $missed (join " or " $pods) $reporting | quote }}
           # An upgrade takes each away for a minute or two.
           for: 5m
           labels: { severity: warning, namespace: {{ $namespace }} }
           annotations:
-            summary: {{ "Others have no link to {{ $labels.validator }}." | quote }}
+            summary: {{ "Others have no link to {{ $labels.validator }}, or it reports nothing." | quote }}
             runbook_url: {{ $runbooks }}/validator-missing.md
         {{- with int .Values.relays.replicas }}
         - alert: RelayMissing
