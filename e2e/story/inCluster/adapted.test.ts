@@ -13,7 +13,7 @@ const here: Adaptation = {
   namespace: { name: 'mainnet-test', uid: 'the-uid' },
   home: 'EU',
   container: { image: 'registry.example/mainnet:1', command: ['/usr/bin/node'] },
-  validators: { endpoints: ['http://validator-0:21001'], finalityThreshold: 67 },
+  validators: { size: 1, endpoints: ['http://validator-0:21001'], finalityThreshold: 67 },
   clusterId: '6f1c2a34-9b1d-4c55-8f0e-2d7b6a5c4e32',
   agreement: { validFrom: '2026-01-01T00:00:00Z', validUntil: '2026-01-01T00:01:00Z' },
 };
@@ -26,6 +26,17 @@ const CLUSTER_WIDE_NAMES = [...clusterWide.map((file) => example(file).metadata.
 describe('an example in a cluster that others use', () => {
   it.each(files)('%s stays valid, wherever home is', (file) => {
     for (const home of ['EU', 'US', 'APAC']) expect(validateResource(adapted(example(file), { ...here, home }) as unknown as Resource)).toEqual([]);
+  });
+
+  it.each([
+    { when: 'only two can be asked', size: 4, hosts: ['a', 'b'], named: ['a', 'b'] },
+    { when: 'one has an IPv6 address', size: 4, hosts: ['a', 'b', 'c', '[2001:db8::1]'], named: ['a', 'b', 'c'] },
+    { when: 'pods wait to be voted in', size: 1, hosts: ['a', 'b', 'c'], named: ['a'] },
+  ])('has a valid EncCluster with the size of the set when $when', ({ size, hosts, named }) => {
+    const url = (host: string) => `http://${host}:21001`;
+    const cluster = adapted(example('10-eu-cluster.yaml'), { ...here, validators: { ...here.validators, size, endpoints: hosts.map(url) } });
+    expect(validateResource(cluster as unknown as Resource)).toEqual([]);
+    expect(cluster.spec).toMatchObject({ validators: { size, endpoints: named.map(url) } });
   });
 
   it.each(clusterWide)('%s has a name of the story, and goes with its namespace', (file) => {

@@ -9,7 +9,7 @@ export interface Adaptation {
   /** Image, command and rights of every container. */
   container: Readonly<Record<string, unknown>>;
   /** Of this cluster's chain. */
-  validators: { endpoints: readonly string[]; finalityThreshold: number };
+  validators: { size: number; endpoints: readonly string[]; finalityThreshold: number };
   /** One for each telling: the chain takes no cluster and no version of an agreement twice, and no party's name with another key. */
   clusterId: string;
   /** RFC 3339. */
@@ -62,7 +62,9 @@ const only = (namespace: string) => ({ matchLabels: { 'kubernetes.io/metadata.na
 const clusterWide: Record<string, (spec: Fields, adaptation: Adaptation, named: (names: unknown) => string[]) => void> = {
   EncCluster(spec, { namespace, validators, clusterId }) {
     Object.assign(spec, { clusterId, enforcedNamespaceSelector: only(namespace.name), agreementBindings: [] });
-    Object.assign(part(spec.validators), { size: validators.endpoints.length, ...validators });
+    // They are only recorded. The schema takes no IPv6 address, nor more than there are members, as while new pods wait.
+    const endpoints = validators.endpoints.filter((url) => !url.includes('[')).slice(0, validators.size);
+    Object.assign(part(spec.validators), validators, { endpoints });
   },
   BisoPolicy(spec, { namespace }) {
     for (const rule of spec.rules as { match?: Fields & { podSelector?: Fields } }[]) {

@@ -4,6 +4,7 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { parse, stringify } from 'yaml';
 import { hostAndPort } from '../../../api/listen.js';
+import { validatorsAt } from '../../../chain/client/validatorsAt.js';
 import { stateKeys, type NodeRecord } from '../../../chain/types.js';
 import { generateEd25519 } from '../../../crypto/ed25519.js';
 import type { KubeApi } from '../../../kube/kubeApi.js';
@@ -43,6 +44,8 @@ export async function openInCluster({ endpoints, genesisFile, namespace, image, 
   const { metadata } = await api.get<{ metadata: { uid: string } }>(RESOURCES.Namespace.path(namespace));
   const chain = await openStoryChain({ endpoints, genesisFile, kubeconfig: kubeconfig ?? ownKubeconfig(workDir, namespace) });
   const regions = await regionsOf(chain);
+  const members = await validatorsAt(chain.client, chain.client.head().height + 1);
+  const validators = { size: members.length, endpoints, finalityThreshold: Math.max(LEAST_THRESHOLD, chain.validatorSet.quorumPercent) };
   const home = regions.includes('EU') ? 'EU' : (regions[0] ?? 'EU');
   const container = { image, imagePullPolicy, command: COMMAND, securityContext: RESTRICTED, resources: { requests: { cpu: '10m', memory: '64Mi' }, limits: { memory: '128Mi' } } };
   return {
@@ -60,7 +63,7 @@ export async function openInCluster({ endpoints, genesisFile, namespace, image, 
       const object = parse(readFileSync(path.join(checkout, 'examples', file), 'utf8')) as StoryObject;
       const now = Date.now();
       const agreement = { validFrom: new Date(now - 60_000).toISOString(), validUntil: new Date(now + agreementSeconds * 1_000).toISOString() };
-      return adapted(object, { namespace: { name: namespace, uid: metadata.uid }, home, container, validators: { endpoints, finalityThreshold: Math.max(LEAST_THRESHOLD, chain.validatorSet.quorumPercent) }, clusterId, agreement });
+      return adapted(object, { namespace: { name: namespace, uid: metadata.uid }, home, container, validators, clusterId, agreement });
     },
     answerOf: (pod) => runningSince(api, namespace, pod),
     async close() {
