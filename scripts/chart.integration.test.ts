@@ -251,6 +251,17 @@ it('adds affinity to what keeps the pods of a program apart', async () => {
   expect((await template(chart, ...given, '--set-json', `nodeAgent.affinity=${JSON.stringify({ nodeAffinity })}`)).stderr).toContain('use nodeAgent.nodeSelector instead');
 });
 
+it('gives Jobs and tests the operator’s nodes, but not what keeps it from other pods or with them', async () => {
+  const nodeAffinity = { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: [{ matchExpressions: [{ key: 'disk', operator: 'Exists' }] }] } };
+  const terms = { requiredDuringSchedulingIgnoredDuringExecution: [{ topologyKey: 'rack' }] };
+  const affinity = { nodeAffinity, podAffinity: terms, podAntiAffinity: terms };
+  const { stdout } = await template(chart, '--set-json', `operator.affinity=${JSON.stringify(affinity)}`);
+  const objects = parseAllDocuments(stdout).flatMap((document) => (document.toJSON() as Templated | null) ?? []);
+  const affinityOf = (object: Templated) => ((object.spec?.template ?? object).spec as { affinity?: object } | undefined)?.affinity;
+  expect(objects.filter(({ kind }) => kind === 'Job' || kind === 'Pod').map(affinityOf)).toEqual(Array.from({ length: 6 }, () => ({ nodeAffinity })));
+  expect(objects.map(affinityOf)).toContainEqual(expect.objectContaining({ podAffinity: terms }));
+});
+
 it.each([
   ['validators', 'required', { topologyKey: 'rack' }],
   ['webhooks', 'preferred', { weight: 1, podAffinityTerm: { topologyKey: 'rack' } }],

@@ -128,6 +128,7 @@ operator:
   resources:
     requests: { cpu: 50m, memory: 256Mi }
     limits: { memory: 512Mi }
+  # These three hold for the chart's Jobs and tests too; of affinity, only nodeAffinity does.
   nodeSelector: {}
   tolerations: []
   affinity: {}

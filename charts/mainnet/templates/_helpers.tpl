@@ -142,7 +142,7 @@ livenessProbe:
 - { name: MALLOC_ARENA_MAX, value: "1" }
 {{- end }}
 
-{{/* {root, values, component, affinity, nodeSelector}: where pods may run. Those of a component that is named are kept apart; affinity: what the chart itself asks for otherwise; nodeSelector: goes before that of the values */}}
+{{/* {root, values, component, affinity, nodeSelector, brief}: where pods may run. Those of a component that is named are kept apart; affinity: what the chart itself asks for otherwise; nodeSelector: goes before that of the values; brief: a Job or test, which of their affinity takes only that to nodes */}}
 {{- define "mainnet.placement" -}}
 {{- with .root.Values.image.pullSecrets }}
 imagePullSecrets:
@@ -159,6 +159,7 @@ priorityClassName: {{ . }}
 {{- $own := default (dict) .affinity }}
 {{- if .component }}{{ $own = include "mainnet.apart" . | fromYaml }}{{ end }}
 {{- $affinity := deepCopy (default (dict) .values.affinity) }}
+{{- if .brief }}{{ $affinity = pick $affinity "nodeAffinity" }}{{ end }}
 {{- /* Of two lists, merge takes one. */}}
 {{- range $how, $terms := $own.podAntiAffinity }}
 {{- with get (default (dict) $affinity.podAntiAffinity) $how }}{{ $_ := set $affinity.podAntiAffinity $how (concat . $terms) }}{{ end }}
@@ -282,7 +283,7 @@ template:
     automountServiceAccountToken: {{ not .noToken }}
     enableServiceLinks: false
     securityContext: {{- include "mainnet.podSecurity" .root | nindent 6 }}
-    {{- include "mainnet.placement" (dict "root" .root "values" (default .root.Values.operator .values)) | nindent 4 }}
+    {{- include "mainnet.placement" (dict "root" .root "values" (default .root.Values.operator .values) "brief" true) | nindent 4 }}
     containers:
       - name: {{ .component }}
         image: {{ include "mainnet.image" .root }}

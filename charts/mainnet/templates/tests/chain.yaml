@@ -43,7 +43,7 @@ spec:
   automountServiceAccountToken: true
   enableServiceLinks: false
   securityContext: {{- include "mainnet.podSecurity" . | nindent 4 }}
-  {{- include "mainnet.placement" (dict "root" . "values" (omit .Values.operator "priorityClassName")) | nindent 2 }}
+  {{- include "mainnet.placement" (dict "root" . "values" (omit .Values.operator "priorityClassName") "brief" true) | nindent 2 }}
   containers:
     - name: check
       image: {{ include "mainnet.image" . }}

@@ -120,7 +120,7 @@ spec:
   enableServiceLinks: false
   terminationGracePeriodSeconds: 5
   securityContext: {{- include "mainnet.podSecurity" . | nindent 4 }}
-  {{- include "mainnet.placement" (dict "root" . "values" (omit .Values.operator "priorityClassName")) | nindent 2 }}
+  {{- include "mainnet.placement" (dict "root" . "values" (omit .Values.operator "priorityClassName") "brief" true) | nindent 2 }}
   initContainers:
     - name: genesis
       image: {{ include "mainnet.image" . }}
