@@ -193,6 +193,15 @@ it.each([
   expect((await template(chart, '--set', given)).stderr).toContain(message);
 });
 
+it.each(['validators.external', 'nodeAgent.nodes', 'accounts.nodes', 'networkPolicies.dns.cidrs'])('takes %s without a value for an empty list', async (list) => {
+  const { stdout } = await template(chart, '--set-json', `${list}=[]`);
+  expect(await template(chart, '--set', `${list}=null`)).toMatchObject({ code: 0, stdout });
+});
+
+it.each(['apiServer.cidrs', 'apiServer.ports', 'notices.ports', 'dns.ports'])('refuses networkPolicies.%s without a value, which would open all', async (list) => {
+  expect((await template(chart, '--set', `networkPolicies.${list}=null`)).stderr).toContain(`networkPolicies.${list} is empty`);
+});
+
 it('keeps the log of a genesis Job that refuses the values', async () => {
   expect((await template(chart, '-s', 'templates/genesis.yaml')).stdout).toMatch(/action: FailJob.*restartPolicy: Never/s);
 });

@@ -14,6 +14,17 @@
 {{- if and (regexMatch "^[0-9]" .Release.Name) (semverCompare "<1.36.0-0" .Capabilities.KubeVersion.Version) }}
 {{- fail (printf "the release name %s begins with a digit, which the names of its Services cannot before Kubernetes 1.36: begin it with a letter" .Release.Name) }}
 {{- end }}
+{{- /* Helm drops a key without a value, and the schema does not see it. All templates get these lists as empty ones. */}}
+{{- range list (list .Values.validators "external") (list .Values.nodeAgent "nodes") (list .Values.accounts "nodes") (list .Values.networkPolicies.dns "cidrs") }}
+{{- $_ := set (first .) (last .) (get (first .) (last .) | default list) }}
+{{- end }}
+{{- range list "apiServer.cidrs" "apiServer.ports" "notices.ports" "dns.ports" }}
+{{- $path := splitList "." . }}
+{{- $group := get $.Values.networkPolicies (first $path) }}
+{{- if and (kindIs "map" $group) (not (get $group (last $path))) }}
+{{- fail (printf "networkPolicies.%s is empty, which to a NetworkPolicy means all: name at least one, or leave the key out for the default" .) }}
+{{- end }}
+{{- end }}
 {{- /* Those of one pod, or of the members' Service. */}}
 {{- range list "api metrics" "api peer" "metrics peer" "api ceremony" "peer ceremony" "webhooks webhookMetrics" }}
 {{- $pair := splitList " " . }}
