@@ -202,6 +202,13 @@ it.each(['apiServer.cidrs', 'apiServer.ports', 'notices.ports', 'dns.ports'])('r
   expect((await template(chart, '--set', `networkPolicies.${list}=null`)).stderr).toContain(`networkPolicies.${list} is empty`);
 });
 
+it('takes in accounts.nodes keys and the accounts that the genesis will have, and no other name', async () => {
+  const bank = { name: 'bank', roles: ['node-operator'], publicKey: '4'.repeat(64), balance: 0, stake: 0 };
+  const render = (...nodes: string[]) => template(chart, '--set-json', `accounts=${JSON.stringify({ more: [bank], nodes })}`);
+  expect(await render('bank', 'mainnet-node-agent-0', 'mainnet-validator-0', '5'.repeat(64))).toMatchObject({ code: 0 });
+  expect((await render('bank', 'partner')).stderr).toContain('accounts.nodes names partner');
+});
+
 it('keeps the log of a genesis Job that refuses the values', async () => {
   expect((await template(chart, '-s', 'templates/genesis.yaml')).stdout).toMatch(/action: FailJob.*restartPolicy: Never/s);
 });
@@ -290,13 +297,19 @@ describe('an upgrade', () => {
     plane = await startControlPlane();
     kubectl = kubectlFor(plane.kubeconfig, plane.binDir);
     expect((await inCluster('install', 'mainnet', chart, '--create-namespace', '--set', 'crds.install=false,validators.storage.size=1.5Gi')).stderr).not.toContain('Error');
-    const genesis = { chainId: 'bpci-mainnet', agreementHash: '', consensus: { blockTimeMs: 2_000 }, validatorSet: { quorumPercent: 67 } };
+    const genesis = { chainId: 'bpci-mainnet', agreementHash: '', consensus: { blockTimeMs: 2_000 }, validatorSet: { quorumPercent: 67 }, accounts: [{ name: 'bank' }] };
     await must(kubectl, ['-n', 'enc-system', 'patch', 'configmap', 'mainnet-genesis', '-p', JSON.stringify({ data: { 'genesis.json': JSON.stringify(genesis) } })]);
   });
   afterAll(() => plane?.stop());
 
   it('with the same values goes through, however a size is written', async () => {
     expect(await upgrade('--set', 'validators.storage.size=1536Mi')).toMatchObject({ code: 0 });
+  });
+
+  it('takes in accounts.nodes the names of the genesis, and none that came into the values later', async () => {
+    const more = [{ name: 'late', roles: ['node-operator'], publicKey: '4'.repeat(64), balance: 0, stake: 0 }];
+    expect(await upgrade('--set', 'accounts.nodes={bank}')).toMatchObject({ code: 0 });
+    expect((await upgrade('--set-json', `accounts=${JSON.stringify({ more, nodes: ['late'] })}`)).stderr).toContain('accounts.nodes names late');
   });
 
   it('that names no size leaves the volumes of the chain as they are', async () => {

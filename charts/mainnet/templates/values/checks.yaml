@@ -50,14 +50,24 @@
 {{- end }}
 {{- /* What an upgrade cannot change. Kubernetes would say it only when half of the programs are upgraded, or nobody would. */}}
 {{- $name := include "mainnet.name" . }}
+{{- $settings := include "mainnet.settings" . | fromJson }}
+{{- $accounts := concat $settings.accounts $settings.validators }}
 {{- with (lookup "v1" "ConfigMap" .Release.Namespace (printf "%s-genesis" $name)).data }}
 {{- $genesis := index . "genesis.json" | fromJson }}
+{{- $accounts = $genesis.accounts }}
 {{- $chain := dict "id" $genesis.chainId "agreementHash" $genesis.agreementHash "blockTimeMs" $genesis.consensus.blockTimeMs "finalityThreshold" $genesis.validatorSet.quorumPercent }}
 {{- range $field, $fixed := $chain }}
 {{- $given := index $.Values.chain $field }}
 {{- if ne (toString $given) (toString $fixed) }}
 {{- fail (printf "chain.%s is '%v', but the chain that runs here began with '%v', which cannot be changed: set it to that" $field $given $fixed) }}
 {{- end }}
+{{- end }}
+{{- end }}
+{{- $known := list }}
+{{- range $accounts }}{{ $known = append $known .name }}{{ end }}
+{{- range .Values.accounts.nodes }}
+{{- if not (or (regexMatch "^[0-9a-f]{64}$" .) (has . $known)) }}
+{{- fail (printf "accounts.nodes names %s, but the genesis has no such account: give its public key, as 64 hex digits" .) }}
 {{- end }}
 {{- end }}
 {{- with (lookup "v1" "ConfigMap" .Release.Namespace (printf "%s-settings" $name)).data }}
