@@ -161,6 +161,25 @@ tests:
     promql_expr_test:
       - { expr: 'count(ALERTS{alertname="ValidatorMissing",alertstate="firing"})', eval_time: 30m, exp_samples: [{ value: 1 }] }
 
+  - name: a volume that fills within a week is told of once; not in its first hours, nor for a burst, nor when it lasts longer
+    interval: 1m
+    input_series:
+      # Full after 6 days and 22 hours.
+      - { series: 'bpci_volume_free_bytes{pod="fast"}', values: 60000-6x720 }
+      - { series: 'bpci_volume_size_bytes{pod="fast"}', values: &size 64000x720 }
+      - { series: 'bpci_volume_free_bytes{pod="full"}', values: 12000-6x720 }
+      - { series: 'bpci_volume_size_bytes{pod="full"}', values: *size }
+      - { series: 'bpci_volume_free_bytes{pod="slow"}', values: 60000-5x720 }
+      - { series: 'bpci_volume_free_bytes{pod="new"}', values: 60000-100x180 42000-0.1x539 }
+      - { series: 'bpci_volume_free_bytes{pod="burst"}', values: 60000-0.1x300 59970-200x60 47970-0.1x358 }
+    promql_expr_test:
+      - expr: min by (pod) (min_over_time(timestamp(ALERTS{alertname="VolumeFilling",alertstate="firing"})[12h:1m])) / 60
+        eval_time: 12h
+        exp_samples:
+          - { labels: '{pod="full"}', value: 10 }
+          - { labels: '{pod="fast"}', value: 311 }
+      - { expr: 'count(ALERTS{alertname="VolumeFilling",alertstate="firing"})', eval_time: 12h, exp_samples: [{ value: 2 }] }
+
   - name: few large transactions fill the mempool
     interval: 30s
     input_series:

@@ -106,11 +106,16 @@ spec:
             summary: {{ "Account {{ $labels.account }} runs out of balance for its fees, or of stake for its nodes." | quote }}
             runbook_url: {{ $runbooks }}/account-low.md
         - alert: VolumeFilling
-          expr: bpci_volume_free_bytes / bpci_volume_size_bytes < 0.2
+          # The first and the last of the six hours must each show the trend: a burst does not, nor a chain that is new.
+          expr: >-
+            bpci_volume_free_bytes / bpci_volume_size_bytes < 0.2
+            or predict_linear(bpci_volume_free_bytes[6h], 7 * 86400) < 0
+            and predict_linear(bpci_volume_free_bytes[1h] offset 5h, 7 * 86400) < 0
+            and predict_linear(bpci_volume_free_bytes[1h], 7 * 86400) < 0
           for: 10m
           labels: { severity: warning, namespace: {{ $namespace }} }
           annotations:
-            summary: {{ "The volume of {{ $labels.pod }} is 80 % full. The others fill at the same pace, and without room no block is decided." | quote }}
+            summary: {{ "The volume of {{ $labels.pod }} is 80 % full, or will be full within a week. The others fill at the same pace, and without room no block is decided." | quote }}
             runbook_url: {{ $runbooks }}/volume-filling.md
         - alert: HeapFilling
           expr: bpci_heap_used_ratio > 0.6
