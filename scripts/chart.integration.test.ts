@@ -106,6 +106,13 @@ it('with three validators and two relays, has the relays follow those three', as
   expect(stdout.match(/(?<=--from=).*/g)).toEqual([0, 1, 2].map((index) => `http://mainnet-validator-${index}.mainnet-members:21001`));
 });
 
+it('gives validators and relays an hour to read their state, and the others five minutes to start', async () => {
+  const { stdout } = await template(chart, '--set', 'resolver.replicas=1');
+  const probes = stdout.matchAll(/- name: (\w+)\n +image: (?:(?!image: ).)*?startupProbe:.*?periodSeconds: (\d+)\s+failureThreshold: (\d+)/gs);
+  const seconds = Object.fromEntries([...probes].map(([, name, period, times]) => [name!, Number(period) * Number(times)]));
+  expect(seconds).toEqual({ validator: 3_600, relay: 3_600, operator: 300, webhooks: 300, resolver: 300 });
+});
+
 it('lets nodes be drained of pods that are not ready, however many others are missing', async () => {
   const { stdout } = await template(chart);
   expect(stdout.match(/unhealthyPodEvictionPolicy: AlwaysAllow/g)).toHaveLength(stdout.match(/kind: PodDisruptionBudget/g)!.length);

@@ -116,7 +116,7 @@ capabilities: { drop: [ALL] }
 {{- end }}
 
 {{/*
-That the process is ready, and that it lives: `port` is the name of one, `readyEvery` in seconds. On a busy machine it may take minutes to start, or to answer: what is killed then
+That the process is ready, and that it lives: `port` is the name of one, `readyEvery` and `startsWithin` in seconds. On a busy machine it may take minutes to start, or to answer: what is killed then
 starts again and keeps the machine busy. Probes are much of what a program at rest does, so they are few (docs/faults.md#idle-cost).
 */}}
 {{- define "mainnet.probes" -}}
@@ -128,7 +128,7 @@ readinessProbe:
 startupProbe:
   httpGet: { path: /healthz, port: {{ .port }} }
   periodSeconds: 1
-  failureThreshold: 300
+  failureThreshold: {{ .startsWithin | default 300 }}
 livenessProbe:
   httpGet: { path: /healthz, port: {{ .port }} }
   periodSeconds: 30

@@ -58,7 +58,7 @@ spec:
           ports:
             - { name: api, containerPort: {{ .Values.ports.api }} }
             - { name: metrics, containerPort: {{ .Values.ports.metrics }} }
-          {{- include "mainnet.probes" (dict "port" "metrics" "readyEvery" 10) | nindent 10 }}
+          {{- include "mainnet.probes" (dict "port" "metrics" "readyEvery" 10 "startsWithin" 3600) | nindent 10 }}
           resources: {{- toYaml .Values.relays.resources | nindent 12 }}
           securityContext: {{- include "mainnet.containerSecurity" . | nindent 12 }}
           volumeMounts:

@@ -67,8 +67,8 @@ spec:
             - { name: api, containerPort: {{ .Values.ports.api }} }
             - { name: metrics, containerPort: {{ .Values.ports.metrics }} }
             - { name: peer, containerPort: {{ .Values.ports.peer }} }
-          # Ready means in sync with the others: what an update waits for.
-          {{- include "mainnet.probes" (dict "port" "metrics" "readyEvery" 10) | nindent 10 }}
+          # Ready means in sync with the others: what an update waits for. It reads all of its state before it answers.
+          {{- include "mainnet.probes" (dict "port" "metrics" "readyEvery" 10 "startsWithin" 3600) | nindent 10 }}
           resources: {{- toYaml .Values.validators.resources | nindent 12 }}
           securityContext: {{- include "mainnet.containerSecurity" . | nindent 12 }}
           volumeMounts:
