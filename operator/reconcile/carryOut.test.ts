@@ -9,7 +9,7 @@ import { wantedChild } from '../workload/child.js';
 import { isLeft } from '../journal/deed.js';
 import { childDeed } from './childDeed.js';
 import { carryOut, type Hands } from './carryOut.js';
-import type { ChildStep } from './plan.js';
+import { transaction, type ChildStep } from './plan.js';
 
 const notThere = () => Promise.reject(new KubeError('NotFound', 404, 'deployments.apps "web" not found'));
 const ownedBy = (uid: string) => [{ apiVersion: 'enc.metanode.io/v1alpha1', kind: 'Workload', name: 'web', uid }] satisfies OwnerReference[];
@@ -124,5 +124,18 @@ describe('while the copy of a child is behind, its receipt says', () => {
 
   it('nothing of deleting one that was gone', async () => {
     expect(await actionsOf({ api: { delete: notThere } }, { do: 'delete', resource: RESOURCES.Job, object: child('a', 1) })).toEqual([]);
+  });
+});
+
+describe('the finalizer stays', () => {
+  const steps = [transaction('agreement.terminate', { name: 'payments', uid: 'a', reason: '' }), { do: 'dropFinalizer' as const }];
+  const answered = (result: object) => carryOut({ chain: { send: async () => result } } as unknown as Hands, RESOURCES.Agreement, { metadata: { name: 'payments' } }, steps, async () => undefined);
+
+  it('on an agreement that other parties have not ended', async () => {
+    expect(await answered({ outcome: 'applied', code: 'TerminationAsked', reason: 'ends when' })).toMatchObject({ released: false, refused: { code: 'TerminationAsked' } });
+  });
+
+  it('and the pass is tried again, where the operator could not pay: that is no refusal of the object', async () => {
+    await expect(answered({ outcome: 'refused', code: 'InsufficientFunds', reason: 'it needs 11 µBPI for the fees; fund the account' })).rejects.toMatchObject({ code: 'Refused' });
   });
 });

@@ -79,17 +79,18 @@ async function applyChild({ api }: Hands, resource: ResourceType, object: KubeOb
 /** By a former leader, or by a try that was given up: what follows it is not to wait. An appeal can also be too old for the decision that it is against. */
 const wasCarried = (step: TransactionStep, code: string): boolean => code === 'Stale' && step.type === 'instruction.carry' && step.payload.type !== 'case.appeal';
 
-/** The operator's own balance ran out before the block, which says nothing of what it carried. The code is also that of a signer's deposit. */
-const isUnpaid = ({ type }: TransactionStep, { code, reason }: FinalisedResult): boolean => type === 'instruction.carry' && code === 'InsufficientFunds' && reason.endsWith('for the fees; fund the account');
+/** The operator's own balance ran out before the block, which says nothing of the object. The code is also that of a signer's deposit. */
+const isUnpaid = ({ code, reason }: FinalisedResult): boolean => code === 'InsufficientFunds' && reason.endsWith('for the fees; fund the account');
 
 async function send({ chain }: Hands, step: TransactionStep, outcome: Outcome): Promise<void> {
   const { type, payload } = step;
   try {
     const result = await chain.send(type, payload);
-    if (isUnpaid(step, result)) throw new ChainError('Refused', result.reason);
+    if (isUnpaid(result)) throw new ChainError('Refused', result.reason);
     outcome.results.push(result);
     if (wasCarried(step, result.code)) return;
-    if (result.outcome === 'refused' || result.outcome === 'failed') outcome.refused = result;
+    // An agreement of which the operator's key is a party stays until the others ask too.
+    if (result.outcome === 'refused' || result.outcome === 'failed' || result.code === 'TerminationAsked') outcome.refused = result;
     else if (!NO_CHANGE.includes(result.code)) outcome.actions.push(`${type}: ${result.code} at height ${result.height}`);
   } catch (error) {
     // Whoever signed it may have made it so that no block takes it, to keep the others' out. Other refusals are about the operator, or pass.

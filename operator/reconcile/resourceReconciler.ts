@@ -73,6 +73,8 @@ const FAULTS_OF_SPEC = ['Invalid', 'InvalidField', 'UnknownField'];
 const CONFLICTS_SHOWN_FROM = 3;
 const REASON_BYTES = 1_024;
 const ACTION_BYTES = 512;
+/** The ledger takes no more in a report; a Proposal can have 100 votes. */
+const MOST_ACTIONS = 64;
 
 /** Kubernetes quotes whole templates in its refusals, and takes no status with so much. The cure is at the end. */
 const shortened = (message: string): string => (message.length <= 1_000 ? message : cutText(message, 700) + cutText(message.slice(-250), 1_000));
@@ -232,7 +234,7 @@ export class ResourceReconciler<R extends Resource, Seen> implements Reconciler 
       generation,
       outcome,
       reason: cutText(reason, REASON_BYTES),
-      actions: actions.map((action) => cutText(action, ACTION_BYTES)),
+      actions: actions.slice(0, MOST_ACTIONS).map((action) => cutText(action, ACTION_BYTES)),
     };
     const result = await (page ? page.tell(report) : this.hands.chain.send('reconcile.report', report));
     const memory = this.#memoryOf({ kind, metadata, status } as R);
