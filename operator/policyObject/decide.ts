@@ -5,6 +5,7 @@ import { ledgerGeneration } from '../ledger/ledgerGeneration.js';
 import { quiet, transaction, until, type Plan } from '../reconcile/plan.js';
 import { isInSync, KEPT, lastingRefusal, planRegistration, registrationConditions, type Registration } from '../reconcile/registration.js';
 import type { StatusPart } from '../reconcile/resourceReconciler.js';
+import { asOwn, nameTaken } from '../reconcile/rivals.js';
 import type { SeenPolicyObject } from './gather.js';
 
 const AWAITED_EVERY_MS = 250;
@@ -30,10 +31,8 @@ function transactions({ object, member, yields, withdrawals = [] }: SeenPolicyOb
 
 /** A vote changes the text on the ledger, and not the generation; what it has put is of any object that has its text, and so is what another insists on. */
 function onLedgerOf({ object, hash, member, isOfVote, yields, refused }: SeenPolicyObject): SeenPolicyObject['member'] {
-  const { uid = '', deletionTimestamp } = object.metadata;
-  const generation = ledgerGeneration(object.metadata);
-  if (member?.hash === hash) return isOfVote || yields ? { ...member, uid, generation } : member;
-  return isInSync(object, member) || (deletionTimestamp !== undefined && refused?.code === 'GovernedByVote') ? undefined : member;
+  if (member?.hash === hash) return isOfVote || yields ? asOwn(member, object) : member;
+  return isInSync(object, member) || (object.metadata.deletionTimestamp !== undefined && refused?.code === 'GovernedByVote') ? undefined : member;
 }
 
 /** An exception that was too long would be taken by itself once little of it is left: a glass would break hours after the emergency. */
@@ -43,10 +42,8 @@ function lastingOf({ object, hash, member, leftMs = 1, policyHeight }: SeenPolic
 }
 
 function refusedOf(seen: SeenPolicyObject): SeenPolicyObject['refused'] {
-  const { object: { kind, metadata }, hash, member, yields, policyHeight, refused } = seen;
-  if (!yields || member?.hash === hash || metadata.deletionTimestamp !== undefined) return refused ?? lastingOf(seen);
-  const cure = "If that is of another cluster on this chain, rename one of them; if not, restart the operator, and see whether its key is abused (docs/operations/lost-keys.md)";
-  return { generation: ledgerGeneration(metadata), policyHeight, code: 'NameTaken', reason: `another ${kind} ${metadata.name}, with uid ${member?.uid} and another spec, was put in force again in place of this one. ${cure}` };
+  const { object: { metadata }, hash, member, yields, refused } = seen;
+  return yields && member?.hash !== hash && metadata.deletionTimestamp === undefined ? nameTaken(seen) : (refused ?? lastingOf(seen));
 }
 
 export function plan(seen: SeenPolicyObject): Plan {

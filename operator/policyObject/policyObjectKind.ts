@@ -1,8 +1,8 @@
 // BisoPolicies, TrafficRules and PolicyExceptions: members of the policy set that differ in their spec only, so one reconciler serves them all.
 import type { ResourceKind, StatusPart } from '../reconcile/resourceReconciler.js';
+import { Rivals } from '../reconcile/rivals.js';
 import { plan, status } from './decide.js';
 import { gather, type PolicyObject, type PolicyObjectSources, type SeenPolicyObject } from './gather.js';
-import { Rivals } from './rivals.js';
 import { Successors } from './successors.js';
 
 export function policyObjectKind<R extends PolicyObject>(

@@ -4,9 +4,9 @@ import { FINALIZER, GENERATION_OFFSET } from '../../api/labels.js';
 import { sample } from '../../api/testing/samples.js';
 import type { PolicySetMember } from '../../chain/types.js';
 import type { Outcome } from '../reconcile/plan.js';
+import { Rivals } from '../reconcile/rivals.js';
 import { plan } from './decide.js';
 import type { SeenPolicyObject } from './gather.js';
-import { Rivals } from './rivals.js';
 
 function seen(policyHeight: number, theirs: Partial<PolicySetMember> = {}, ours: object = {}): SeenPolicyObject {
   const object = { ...sample('PolicyException'), metadata: { name: 'legacy', uid: 'ours', generation: 1, finalizers: [FINALIZER], ...ours } };

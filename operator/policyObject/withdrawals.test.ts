@@ -1,7 +1,7 @@
 // The whole operator and the real ledger, with an exception that two have signed where one is enough.
 import { randomUUID } from 'node:crypto';
-import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
-import type { PolicyException, PolicyExceptionSpec } from '../../api/index.js';
+import { beforeEach, expect, it, vi } from 'vitest';
+import type { PolicyExceptionSpec } from '../../api/index.js';
 import { FINALIZER } from '../../api/labels.js';
 import { sample } from '../../api/testing/samples.js';
 import { signWithdrawal } from '../../chain/client/withdrawals.js';
@@ -9,13 +9,8 @@ import { exceptionPut, exceptionWithdraw, policyPut } from '../../chain/ledger/t
 import { TestChain } from '../../chain/ledger/testing/testChain.js';
 import { keyOf, testGenesis } from '../../chain/ledger/testing/testGenesis.js';
 import { RESOURCES } from '../../kube/kubeObject.js';
-import { createInformers } from '../informers.js';
-import { PodBooks } from '../ledger/podBooks.js';
-import { Operator } from '../operator.js';
-import { createMetrics } from '../runtime/metrics.js';
-import { clusterOf } from '../testing/clusterOf.js';
 import { MemoryChain } from '../testing/memoryChain.js';
-import { silentLogger } from '../testing/silentLogger.js';
+import { operate } from '../testing/operate.js';
 
 const SIGNERS = ['dpo', 'ciso'];
 const signed = exceptionPut('legacy', {}, SIGNERS);
@@ -31,20 +26,15 @@ beforeEach(() => {
 const approvalsInForce = () => client.policySet().exceptions?.map(({ spec }) => spec.approvals.length);
 
 /** Gives what waits for the condition `Accepted` of the object. */
-async function operate(generation: number, spec: PolicyExceptionSpec, uid = signed.uid) {
+async function apply(generation: number, spec: PolicyExceptionSpec, uid = signed.uid) {
   const object = { ...sample('PolicyException'), metadata: { name: signed.name, uid, generation, resourceVersion: '1', finalizers: [FINALIZER] }, spec };
-  let status: PolicyException['status'];
-  const api = clusterOf({ [RESOURCES.PolicyException.collection]: object }, (path, written) => (status = path.includes('policyexceptions') ? (written as PolicyException).status : status));
-  const [logger, metrics] = [silentLogger(), createMetrics()];
-  const operator = new Operator({ api, client, genesis: client.ledger.genesis, logger, metrics, informers: createInformers(api, logger, metrics), books: new PodBooks(client, logger), identity: 'one' });
-  onTestFinished(() => operator.stop());
-  await operator.start();
+  const conditions = await operate(client, RESOURCES.PolicyException, object);
   return (reason: string, message: RegExp) =>
-    vi.waitFor(() => expect(status?.conditions).toContainEqual(expect.objectContaining({ type: 'Accepted', reason, message: expect.stringMatching(message) as string })), 10_000);
+    vi.waitFor(() => expect(conditions()).toContainEqual(expect.objectContaining({ type: 'Accepted', reason, message: expect.stringMatching(message) as string })), 10_000);
 }
 
 it('tells of an approval that was withdrawn past the cluster, and does not put it back', async () => {
-  const says = await operate(1, signed.spec);
+  const says = await apply(1, signed.spec);
   await says('Finalised', /generation 1/);
   client.commit([client.ledger.sign('bank', 'exception.withdraw', exceptionWithdraw('legacy', 'dpo'), { operationId: randomUUID() })]);
   await says('Withdrawn', /^spec\.approvals\[0\] .* leave it out, .* counts without that approval$/);
@@ -56,7 +46,7 @@ it.each([
   [SIGNERS, 'NotApproved', /\(kubectl enc exception sign\)$/, []],
 ])('carries the withdrawals of %s in the object', async (keys, reason, message, left) => {
   const withdrawals = keys.map((name) => signWithdrawal(client.chainId, signed.name, keyOf(name)));
-  const says = await operate(2, { ...signed.spec, approvals: signed.spec.approvals.slice(keys.length), withdrawals });
+  const says = await apply(2, { ...signed.spec, approvals: signed.spec.approvals.slice(keys.length), withdrawals });
   await says(reason, message);
   expect(approvalsInForce()).toEqual(left);
   expect(client.statements().filter(({ reason }) => reason.includes('approves no PolicyException'))).toHaveLength(keys.length);
@@ -64,13 +54,13 @@ it.each([
 
 it('replaces the approvers in one edit without a gap', async () => {
   const withdrawals = SIGNERS.map((name) => signWithdrawal(client.chainId, signed.name, keyOf(name)));
-  const says = await operate(2, exceptionPut('legacy', { withdrawals }, ['ceo']).spec);
+  const says = await apply(2, exceptionPut('legacy', { withdrawals }, ['ceo']).spec);
   await says('Finalised', /generation 2/);
   expect(client.statements().flatMap(({ operationType, code }) => (operationType.startsWith('exception.') ? code : []))).toEqual(['Registered', 'Updated', 'Unchanged', 'Unchanged']);
 });
 
 it('does not take a withdrawal for having taken the place of a former object', async () => {
-  const says = await operate(1, { ...signed.spec, approvals: [], withdrawals: [signWithdrawal(client.chainId, signed.name, keyOf('dpo'))] }, 'anew');
+  const says = await apply(1, { ...signed.spec, approvals: [], withdrawals: [signWithdrawal(client.chainId, signed.name, keyOf('dpo'))] }, 'anew');
   await vi.waitFor(() => expect(client.statements().filter(({ operationType }) => operationType === 'reconcile.report')).toHaveLength(2), 10_000);
   await says('NotApproved', /of a former object of this name stays in force/);
 });

@@ -1,11 +1,31 @@
 // Objects of one name under several uids: a former one whose registration lands late, or one of another cluster on the same chain.
 // An object takes the place of each once, and yields to one that comes back; else two clusters would put their texts in force by turns, without end.
 import { boundedCache } from '../../api/boundedCache.js';
+import type { PolicySetMember } from '../../chain/types.js';
+import type { KubeObject } from '../../kube/kubeObject.js';
 import { ledgerGeneration } from '../ledger/ledgerGeneration.js';
-import type { Outcome } from '../reconcile/plan.js';
-import type { PolicyObject, SeenPolicyObject } from './gather.js';
+import type { Refused } from '../ledger/refusalMemory.js';
+import type { Outcome } from './plan.js';
 
 const REMEMBERED = 10_000;
+
+interface Seen {
+  object: KubeObject;
+  /** Of its kind and name, whatever its uid. */
+  member: PolicySetMember | undefined;
+  /** That is not of this object, and a vote has put it. */
+  isOfVote?: boolean;
+  policyHeight: number;
+}
+
+/** A member with the object's text is as good as its own. */
+export const asOwn = (member: PolicySetMember, { metadata }: KubeObject): PolicySetMember => ({ ...member, uid: metadata.uid ?? '', generation: ledgerGeneration(metadata) });
+
+/** Of an object that yields to another text. */
+export function nameTaken({ object: { kind, metadata }, member, policyHeight }: Seen): Refused {
+  const cure = 'If that is of another cluster on this chain, rename one of them; if not, restart the operator, and see whether its key is abused (docs/operations/lost-keys.md)';
+  return { generation: ledgerGeneration(metadata), policyHeight, code: 'NameTaken', reason: `another ${kind} ${metadata.name}, with uid ${member?.uid} and another spec, was put in force again in place of this one. ${cure}` };
+}
 
 export class Rivals {
   /** By uid: the versions of the object and of the other that was in its place when it was last looked at. */
@@ -16,7 +36,7 @@ export class Rivals {
   readonly #yielded = boundedCache<number>(REMEMBERED);
 
   /** With what is seen before each pass. Whether the member is of another object, to which this one yields. */
-  yields({ object: { metadata }, member, isOfVote, policyHeight }: SeenPolicyObject): boolean {
+  yields({ object: { metadata }, member, isOfVote, policyHeight }: Seen): boolean {
     const { uid = '', deletionTimestamp } = metadata;
     this.#met.delete(uid);
     if (!member || member.uid === uid || isOfVote) return false;
@@ -29,7 +49,7 @@ export class Rivals {
     return this.#yielded.get(both) === generation;
   }
 
-  applied({ metadata: { uid = '' } }: PolicyObject, { results }: Outcome): void {
+  applied({ metadata: { uid = '' } }: KubeObject, { results }: Outcome): void {
     const [pair, put] = [this.#met.get(uid), results[0]];
     if (pair !== undefined && put?.outcome === 'applied') this.#displaced.set(pair, put.height);
   }
