@@ -41,6 +41,9 @@ interface ChangeFile {
 
 const neededOf = ({ validators, quorumPercent }: ValidatorSet): number => quorum(validators.length, quorumPercent);
 
+/** Only under protocol version 2 has a change a date. */
+const setAfter = (set: ValidatorSet, change: UnsignedValidatorsChange): ValidatorSet => orCliError(() => changedSet(set, change, change.expiresAt === undefined ? 1 : 2));
+
 const validity = ({ expiresAt }: UnsignedValidatorsChange): string => (expiresAt === undefined ? 'for as long as the set stays' : `until ${new Date(expiresAt).toISOString()}`);
 
 export async function propose({ sets, add = [], remove = [], reason, expiresAt, out }: ProposeFlags): Promise<string> {
@@ -55,12 +58,13 @@ export async function propose({ sets, add = [], remove = [], reason, expiresAt, 
     ...(expiresAt === undefined ? {} : { expiresAt }),
   };
   orCliError(() => mustHavePorts(change.add));
-  const next = orCliError(() => changedSet(set, change));
+  const next = setAfter(set, change);
+  const waits = neededOf(next) > next.validators.length - add.length;
   const file: ChangeFile = { change: { ...change, signatures: [] }, set };
   await createFile(disk, out, jsonBytes(file), 0o644);
   return facts([
     ['from', `${set.validators.length} validators: ${names(set)}`],
-    ['to', `${next.validators.length} validators: ${names(next)}`],
+    ['to', `${next.validators.length} validators: ${names(next)}${waits ? `; a block needs ${neededOf(next)} of them, so the chain stands still unless who comes is running` : ''}`],
     ['counts', validity(change)],
     ['needs', `${neededOf(set)} signatures of the present members: bpci validators sign ${out} --home DIR${remove.length > 0 ? `; under protocol version 2 among them those of ${remove.join(', ')}, or it takes a NodeRemoval vote with evidence` : ''}`],
   ]);
@@ -101,7 +105,7 @@ export async function sign(name: string, home: string, tell: (text: string) => v
 /** `sets`: of the chain, the earliest first. The ledger would tell whoever sends a change twice to propose it anew. */
 export async function submit(name: string, sets: readonly ValidatorSetRecord[], flags: SignedFlags): Promise<string> {
   const { change, set } = readChange(name);
-  const wanted = validatorsHash(orCliError(() => changedSet(set, change)));
+  const wanted = validatorsHash(setAfter(set, change));
   const latest = sets.at(-1)!;
   if (latest.hash === wanted && change.add.every(({ ed25519PublicKey, endpoint }) => latest.endpoints[ed25519PublicKey] === endpoint))
     throw new CliError(`FILE ${inputName(name)}: that change is made already, and nothing was sent; from block ${latest.since} on the validators are ${names(latest.set)}`);

@@ -204,12 +204,12 @@ describe('a validator that the court removed, since protocol version 2', () => {
   });
 
   it('is not held to be gone where the others could not go on without it: it can be voted out once they can', () => {
-    chain = new GovernedChain(governedGenesis({ protocol: 2, validatorSet: { ...testValidators(4).set, quorumPercent: 100 } }));
-    chain.commit([offence()]);
+    chain = new GovernedChain(governedGenesis({ protocol: 2, validatorSet: testValidators(3).set }));
+    chain.run('bank', 'evidence.flood', { messages: floodOf(2, FLOOD) });
     for (let i = 0; i < 4; i++) chain.pass(1_000);
-    expect(isMember()).toBe(true);
+    expect(latestSet(chain.state).set.validators).toHaveLength(3);
     const [slash] = [...chain.state.list('slash/')].map(([, text]) => JSON.parse(text) as SlashRecord);
-    expect(chain.propose({ kind: 'NodeRemoval', subject: slash!.subject, evidence: [slash!.id] }).code).toBe('TooManyReplaced');
+    expect(chain.propose({ kind: 'NodeRemoval', subject: slash!.subject, evidence: [slash!.id] }).code).toBe('BadSetSize');
   });
 });
 

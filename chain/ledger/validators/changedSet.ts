@@ -5,17 +5,19 @@ import type { Validator, ValidatorSet } from '../../../receipts/types.js';
 import type { NewValidator, UnsignedValidatorsChange } from '../../types.js';
 import { Refusal } from '../ledgerError.js';
 
+/** The least finality threshold. */
+const BYZANTINE_PERCENT = 67;
 const IDENTITY = ['ed25519PublicKey', 'blsPublicKey', 'address'] as const;
 
 /** Those who stay in their order, then those who come. Throws Refusal naming the field. */
-export function changedSet(set: ValidatorSet, { add, remove }: Pick<UnsignedValidatorsChange, 'add' | 'remove'>): ValidatorSet {
+export function changedSet(set: ValidatorSet, { add, remove }: Pick<UnsignedValidatorsChange, 'add' | 'remove'>, protocol: number): ValidatorSet {
   if (add.length + remove.length === 0) throw new Refusal('EmptyChange', 'add and remove are both empty; name who comes or who goes');
   mustBeMembers(set, remove);
   const staying = set.validators.filter(({ ed25519PublicKey }) => !remove.includes(ed25519PublicKey));
   mustBeNew(staying, add);
   const changed = { ...set, validators: [...staying, ...add.map(withoutEndpoint)] };
   mustHaveSize(changed.validators.length);
-  mustKeepQuorums(set, changed, staying.length);
+  mustKeepQuorums(set, changed, staying.length, protocol);
   return changed;
 }
 
@@ -57,13 +59,17 @@ function mustHaveSize(size: number): void {
   throw new Refusal('BadSetSize', `add and remove would leave ${size} validators; a set has 1, 3 or more (a pair stops as soon as one of them does)`);
 }
 
-/** Who stays must be a quorum of both sets; a single validator may grow at once. */
-function mustKeepQuorums(set: ValidatorSet, changed: ValidatorSet, staying: number): void {
-  const [before, after] = [set, changed].map(({ validators, quorumPercent }) => quorum(validators.length, quorumPercent)) as [number, number];
-  if (staying >= Math.max(before, after) || (set.validators.length === 1 && staying === 1)) return;
+/**
+ * Who stays must be a quorum of both sets; a single validator may grow at once.
+ * Under version 1 a high finality threshold so kept a set from ever changing. Since version 2 one can always come, and of the old set a Byzantine quorum is enough.
+ */
+function mustKeepQuorums(set: ValidatorSet, changed: ValidatorSet, staying: number, protocol: number): void {
+  const [from, to] = [set.validators.length, changed.validators.length];
+  const [before, after] = [quorum(from, protocol < 2 ? set.quorumPercent : BYZANTINE_PERCENT), quorum(to, changed.quorumPercent)];
+  if (staying >= Math.max(before, after) || (staying === from && (from === 1 || (protocol >= 2 && to === from + 1)))) return;
   throw new Refusal(
     'TooManyReplaced',
-    `add and remove would keep ${staying} of ${set.validators.length} validators in a set of ${changed.validators.length}; ` +
+    `add and remove would keep ${staying} of ${from} validators in a set of ${to}; ` +
       `those who stay must be a quorum of both sets (${before} and ${after}): make the change in smaller steps`,
   );
 }

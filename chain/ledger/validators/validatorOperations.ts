@@ -24,7 +24,7 @@ function change({ id, payload, state, block }: Operation<'validators.change'>): 
   const latest = latestSet(state);
   if (protocolAt(state, block.height) >= 2) mustNotHaveExpired(payload, block);
   mustBeTimely(latest, payload, block);
-  changedSet(latest.set, payload);
+  changedSet(latest.set, payload, protocolAt(state, block.height));
   mustQualify(state, block, payload.add);
   mustBeSigned(block.genesis.chainId, latest.set, payload);
   if (block.genesis.economy && protocolAt(state, block.height) >= 2) mustAgreeToGo(state, payload);
@@ -50,7 +50,7 @@ function mustQualify(state: Overlay, block: BlockContext, add: readonly NewValid
 export function enactChange(state: Overlay, block: BlockContext, id: string, { add, remove }: Pick<ValidatorsChange, 'add' | 'remove'>) {
   const latest = latestSet(state);
   mustBeInForce(latest, block);
-  const set = changedSet(latest.set, { add, remove });
+  const set = changedSet(latest.set, { add, remove }, protocolAt(state, block.height));
   const since = block.height + TAKES_EFFECT_AFTER;
   const hash = validatorsHash(set);
   const left = new Set(remove);

@@ -283,3 +283,16 @@ it('a change that was refused and is public cannot be sent after its date, nor w
   expect([run(chain, { ...undated, expiresAt: chain.nextTime + 60_000 }).code, run(chain, undated).code]).toEqual(['BadSetSignature', 'TooLate']);
   expect(run(chain, until(1)).code).toBe('SetChanged');
 });
+
+it.each([
+  [1, ['TooManyReplaced', 'TooManyReplaced', 'TooManyReplaced', 'TooManyReplaced']],
+  [2, ['SetChanged', 'SetChanged', 'TooManyReplaced', 'TooManyReplaced']],
+])('a set that needs all its members changes by version %i, one by one: %s', (protocol, codes) => {
+  const { validatorSet, economics } = cheap(4).genesis;
+  const codeOf = (changes: Partial<UnsignedValidatorsChange>) => {
+    const chain = new TestChain(testGenesis({ validatorSet: { ...validatorSet, quorumPercent: 100 }, economics, protocol }));
+    for (const index of [4, 5]) bond(chain, index);
+    return run(chain, signed(chain, changes)).code;
+  };
+  expect([{ add: [member(4)] }, { remove: [keyAt(0)] }, { add: [member(4), member(5)] }, { add: [member(4)], remove: [keyAt(0)] }].map(codeOf)).toEqual(codes);
+});

@@ -14,7 +14,7 @@ import { isRemoved, recordRemoval, takeBackRemoval } from '../removals.js';
 const VALIDATOR = 'validator/';
 
 function checkAddition(state: Overlay, block: BlockContext, { validator }: ProposalContent<'NodeAddition'>): void {
-  changedSet(latestSet(state).set, { add: [validator], remove: [] });
+  changedSet(latestSet(state).set, { add: [validator], remove: [] }, protocolAt(state, block.height));
   mustBeReady(state, block, [validator]);
 }
 
@@ -36,7 +36,7 @@ function checkRemoval(state: Overlay, block: BlockContext, { subject, evidence }
     if (slash.state === 'Reversed') throw new Refusal('BadEvidence', `content.evidence[${index}]: slash ${id} was reversed by the court; it is no evidence`);
   }
   if (isGone(state, block, subject)) throw new Refusal('Exists', `${subject} is removed already`);
-  if (subject.startsWith(VALIDATOR)) changedSet(latestSet(state).set, { add: [], remove: [subject.slice(VALIDATOR.length)] });
+  if (subject.startsWith(VALIDATOR)) changedSet(latestSet(state).set, { add: [], remove: [subject.slice(VALIDATOR.length)] }, protocolAt(state, block.height));
   // Since version 2 its evidence is enough: its owner could take it back before each vote.
   else if (protocolAt(state, block.height) < 2 && state.get(stateKeys.node(subject.slice('node/'.length))) === undefined) throw new Refusal('UnknownNode', `${subject} is not committed`);
 }
