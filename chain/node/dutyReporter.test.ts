@@ -31,6 +31,17 @@ async function setUp(economy = true, changes: Partial<Genesis> = {}) {
 }
 
 describe('duties of a validator', () => {
+  it('are a heartbeat in each hour of a slot that lies in two', async () => {
+    const [HOUR, heartbeatMs] = [3_600_000, 3_599_999];
+    const { chain, block, types } = await setUp(true, { economy: { ...network.genesis.economy!, parameters: { heartbeatMs } } });
+    await block(2 * HOUR - (chain.header.timestamp % HOUR) - 2);
+    await block(1);
+    const slot = Math.floor(chain.header.timestamp / heartbeatMs);
+    await block(1);
+    expect([Math.floor(chain.header.timestamp / heartbeatMs), types().filter((type) => type === 'node.heartbeat').length]).toEqual([slot, 4]);
+    await chain.store.close();
+  });
+
   it('are a heartbeat in each slot, which the ledger counts', async () => {
     const { chain, block, types, meters } = await setUp();
     await block();

@@ -4,7 +4,7 @@ import { parseJson } from '../../crypto/parseJson.js';
 import { signersOf } from '../../receipts/certificates.js';
 import { agreedParameters } from '../ledger/parameters/parameters.js';
 import { protocolAt } from '../ledger/protocol/protocol.js';
-import { slotOf, validatorParticipant } from '../ledger/rewards/participants.js';
+import { hourOf, slotOf, validatorParticipant } from '../ledger/rewards/participants.js';
 import { creditKey, MAX_CERTIFICATE_AGE, type CreditRecord } from '../ledger/rewards/rewardOperations.js';
 import { Overlay } from '../ledger/state.js';
 import { stateKeys, type Payloads } from '../types.js';
@@ -26,7 +26,8 @@ const MARGIN = 100;
 const PATIENCE_BLOCKS = 20;
 
 export class DutyReporter {
-  #slot = -1;
+  /** With its hour: one that lies in two counts in both. */
+  #slot = '';
   #turn = -1;
   /** Below it, this validator's certificates show nobody who was not credited; it stays so. */
   #doneBelow = 1;
@@ -43,7 +44,7 @@ export class DutyReporter {
     const rank = this.hooks.rank();
     if (!genesis.economy || rank === null || state.get(stateKeys.account(this.account.publicKey)) === undefined) return;
     const parameters = agreedParameters(new Overlay(state), genesis);
-    const slot = slotOf({ timestamp: header.timestamp, parameters });
+    const slot = `${hourOf(header.timestamp)}/${slotOf({ timestamp: header.timestamp, parameters })}`;
     if (slot !== this.#slot) {
       this.#slot = slot;
       await this.#send('node.heartbeat', { participant: validatorParticipant(this.account.publicKey) });

@@ -127,9 +127,18 @@ export function changeParameters(state: Overlay, changes: Partial<Parameters>): 
   state.write(PARAMETERS_KEY, { ...state.read<Partial<Parameters>>(PARAMETERS_KEY), ...changes });
 }
 
+/** For votes since version 2. Beyond these, fees would empty the validators' accounts before they could vote again, or all nodes, or each new one, would be penalised for being away. */
+const NARROWER: { readonly [N in ParameterName]?: Partial<Definition> } = {
+  consensusFee: { max: BPI / 100 },
+  consensusStorageFee: { max: BPI / 100 },
+  receiptStorageFee: { max: BPI / 100 },
+  heartbeatMs: { min: 15_000 },
+  missedHours: { min: 2 },
+};
+
 /** What is wrong with a parameter's value, or undefined; in isolation and beside the others. */
-export function parameterFault(name: ParameterName, value: number): string | undefined {
-  const { min, max, section } = PARAMETERS[name];
+export function parameterFault(name: ParameterName, value: number, protocol = 1): string | undefined {
+  const { min, max, section } = { ...PARAMETERS[name], ...(protocol >= 2 ? NARROWER[name] : {}) };
   if (Number.isSafeInteger(value) && value >= min && value <= max) return undefined;
   return `${name} ${value} is not a whole number from ${min} to ${max} (agreement ${section})`;
 }

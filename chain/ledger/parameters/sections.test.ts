@@ -72,6 +72,7 @@ describe('bounds', () => {
     expect(parameterFault(name, PARAMETERS[name].min - 1)).toContain(name);
     expect(parameterFault(name, PARAMETERS[name].max + 1)).toContain(name);
     expect(parameterFault(name, PARAMETERS[name].value + 0.5)).toContain('whole number');
+    expect(parameterFault(name, PARAMETERS[name].value, 2)).toBeUndefined();
   });
 
   it('refuses to let an offender leave before it can be slashed', () => {

@@ -29,7 +29,7 @@ function check(state: Overlay, block: BlockContext, { changes }: Content): void 
   const names = Object.keys(changes) as ParameterName[];
   if (names.length === 0) throw new Refusal('InvalidProposal', 'content.changes is empty; name a parameter and its value');
   const after = { ...agreedParameters(state, block.genesis), ...changes };
-  const fault = names.map((name) => parameterFault(name, after[name])).find((found) => found !== undefined) ?? combinationFault(after);
+  const fault = names.map((name) => parameterFault(name, after[name], protocolAt(state, block.height))).find((found) => found !== undefined) ?? combinationFault(after);
   if (fault !== undefined) throw new Refusal('LocksOutReversal', `content.changes: ${fault}; outside of it the change could not be undone safely`);
   mustStayAffordable(state, block, after);
 }
