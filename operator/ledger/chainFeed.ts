@@ -40,9 +40,9 @@ export class ChainFeed {
     for (const block of held) this.#block(block);
     held = undefined;
   }
-  /** Every block from a past one on, in order, and so the new ones late until the past ones are read. */
+  /** Every block from a past one on, in order, and so the new ones late until the past ones are read. Only the new ones where the validators have dropped those. */
   since(fromHeight: number, listener: (block: FinalisedBlock) => void): void {
-    this.#unsubscribe.push(this.client.onBlock(listener, fromHeight));
+    this.#unsubscribe.push(this.client.onBlock(listener, fromHeight, () => this.#unsubscribe.push(this.client.onBlock(listener))));
   }
   stop(): void {
     for (const unsubscribe of this.#unsubscribe.splice(0)) unsubscribe();

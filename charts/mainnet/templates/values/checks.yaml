@@ -109,6 +109,9 @@
 {{- if and .retainBlocks (not .snapshotEvery) }}
 {{- fail (printf "validators.retainBlocks is %d, but validators.snapshotEvery is 0: blocks are dropped only where a snapshot replaces them, so set it to 2000" (int64 .retainBlocks)) }}
 {{- end }}
+{{- if and .retainBlocks (not .snapshotSyncAbove) }}
+{{- fail (printf "validators.retainBlocks is %d, but validators.snapshotSyncAbove is 0: a validator that is further behind would find no blocks and take no snapshot, so set it to 5000 or less" (int64 .retainBlocks)) }}
+{{- end }}
 {{- if and .retainBlocks (lt (int64 .retainBlocks) (int64 .snapshotSyncAbove)) }}
 {{- fail (printf "validators.retainBlocks is %d, less than validators.snapshotSyncAbove %d: validators that are behind by less would find no blocks, so raise it" (int64 .retainBlocks) (int64 .snapshotSyncAbove)) }}
 {{- end }}
