@@ -53,6 +53,8 @@ export const homeFiles = (home: string) => ({
   config: path.join(home, 'node.json'),
   key: path.join(home, 'validator.key'),
   genesis: path.join(home, 'genesis.json'),
+  /** HTTP APIs of validators, one a line; there until a new one has fetched the chain from them. */
+  catchUp: path.join(home, 'catch-up'),
   blocks: path.join(home, 'data', 'blocks'),
   /** Snapshots of the state that others can ask for. */
   snapshots: path.join(home, 'data', 'snapshots'),

@@ -1,6 +1,7 @@
 // The process of one validator or relay: starts it, stops it on signals or when its parent is gone, and turns every end into an exit code.
 import { reasonOf, stackOf } from '../../api/reasonOf.js';
 import { safeExit } from '../../api/safeExit.js';
+import { CatchUp, mustCatchUp } from './catchUp.js';
 import type { NodeConfig } from './config.js';
 import { homeFiles } from './config.js';
 import { createLogger, type Logger } from './logger.js';
@@ -19,7 +20,7 @@ interface Node {
 /** Resolves when it was asked to stop. Throws NodeError. */
 export function runValidator(config: NodeConfig): Promise<void> {
   const logger = createLogger({ level: config.logLevel, validator: config.name, file: homeFiles(config.home).log, console: !process.connected });
-  return run(logger, (fatal, restart) => new Validator(config, { logger, report: reportState, fatal, restart }));
+  return run(logger, (fatal, restart) => (mustCatchUp(config) ? new CatchUp(config, { logger, fatal, restart }) : new Validator(config, { logger, report: reportState, fatal, restart })));
 }
 
 /** The same for a relay; `print` is told where it listens. */

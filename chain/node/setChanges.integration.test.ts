@@ -1,6 +1,6 @@
 // Real validators whose set grows from 4 to 5 and shrinks to 4 again under load, by the commands of bpci: the chain never stops, and whoever trusts the genesis can check all of it.
 import { spawn } from 'node:child_process';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import type { ReceiptBundle, SetStep } from '../../receipts/types.js';
@@ -150,5 +150,15 @@ describe('a set that changes', () => {
     const { height } = await until('the relay to be in sync', async () => [(await (await fetch(`http://127.0.0.1:${api}/v1/status`)).json()) as NodeStatus].find(({ syncing }) => !syncing));
     expect(height).toBeGreaterThanOrEqual(steps[1]!.header.height);
     expect(bpci('start', '--home', set.home(3), ...saved(steps.slice(1)))).toMatchObject({ code: 2, stderr: expect.stringMatching(/--validator-changes .*not the changes of chain "test-net" from its genesis on/) as string });
+  });
+
+  it('is known to a newcomer before it is a member, if that is told from whom to catch up', async () => {
+    const { index } = await set.addCandidate();
+    const [{ catchUp }, { height }] = [homeFiles(set.home(index)), await set.status(0)];
+    writeFileSync(catchUp, `${set.endpoint(0)}\n${set.endpoint(1)}\n`);
+    set.start(index);
+    const first = await until('the newcomer to answer', () => set.status(index));
+    expect([first.height >= height, first.index, existsSync(catchUp)]).toEqual([true, null, false]);
+    expect(first.validators.map(({ address }) => address)).toEqual((await set.status(0)).validators.map(({ address }) => address));
   });
 });

@@ -148,7 +148,7 @@ describe('a member', () => {
   it('whose key is new starts once the validators have given it the role of the lost one', async () => {
     const genesis = assembleGenesis(settings, identities, generateEd25519());
     const roles: string[] = [];
-    const { port, close } = await answering(() => ({ value: JSON.stringify({ name: 'operator-0', roles }) }));
+    const { port, close } = await answering(() => ({ height: 1, value: JSON.stringify({ name: 'operator-0', roles }) }));
     const here = { ...settings, ports: { ...settings.ports, api: port }, validators: [{ name: 'v-0', host: '127.0.0.1' }] };
     const home = await openHome(path.join(folder, 'new-volume'), 'account', 'operator-0', here);
     await expect(home.accept(genesis)).rejects.toThrow(`the key of operator-0 (${home.identity.ed25519PublicKey}) has no account with the role operator`);
@@ -156,19 +156,24 @@ describe('a member', () => {
     expect(await home.accept(genesis)).toBe('operator-0 holds account operator-0 (operator)');
     close();
     const silent = await openHome(path.join(folder, 'stranger'), 'account', 'operator-0', here);
-    await expect(silent.accept(genesis)).rejects.toThrow(/lost-keys/);
+    await expect(silent.accept(genesis)).rejects.toThrow(/no validator answers .* keep this volume/);
   });
 
   it('whose volume was lost starts as a new validator once its new key has an account, from then on without the others', async () => {
     const genesis = assembleGenesis(settings, identities, generateEd25519());
     let value: string | null = null;
-    const { port, close } = await answering(() => ({ value }));
+    const { port, close } = await answering(() => ({ height: 1, value }));
     const here = { ...settings, ports: { ...settings.ports, api: port }, validators: settings.validators.map(({ name }) => ({ name, host: '127.0.0.1' })) };
     const home = await openHome(path.join(folder, 'lost'), 'validator', 'v-0', here);
     const { ed25519PublicKey: key } = home.identity;
     await expect(home.accept(genesis)).rejects.toThrow(new RegExp(`names another key for v-0 than this volume holds \\(${key}\\).*lost-keys`));
     value = JSON.stringify({ name: 'any', roles: ['validator'] });
     expect(await home.accept(genesis)).toBe(`v-0-${key.slice(0, 8)} is not in the genesis: it follows the chain until the validators take it into their set`);
+    const { catchUp } = homeFiles(path.join(folder, 'lost'));
+    expect(readFileSync(catchUp, 'utf8')).toBe(`http://127.0.0.1:${port}\n`.repeat(3));
+    rmSync(catchUp);
+    await home.accept(genesis);
+    expect(existsSync(catchUp)).toBe(false);
     close();
     await home.accept(genesis);
     expect(loadNodeConfig(path.join(folder, 'lost')).name).toBe(`v-0-${key.slice(0, 8)}`);
