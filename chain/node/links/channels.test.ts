@@ -62,6 +62,7 @@ describe('SendQueue and Reassembler', () => {
     const queue = new SendQueue();
     expect(() => queue.push('bulk', new Uint8Array(0))).toThrow(LinkError);
     expect(() => queue.push('bulk', new Uint8Array(MAX_MESSAGE_BYTES + 1))).toThrow(/4194305 bytes/);
+    expect(() => new Reassembler().push(Uint8Array.of(0x80))).toThrow(/without channel or content/);
     const endless = new Reassembler();
     const part = new Uint8Array(1 + MAX_PART_BYTES);
     expect(() => Array.from({ length: 200 }, () => endless.push(part))).toThrow(/more than 4194304 bytes/);

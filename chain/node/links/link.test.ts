@@ -7,7 +7,7 @@ import { generateX25519 } from '../../../crypto/x25519.js';
 import { testSet } from '../testing/testSet.js';
 import { Link, LINK_TIMINGS, type LinkHandlers } from './link.js';
 import { certifyLink, checkLinkCertificate, encodeLinkCertificate } from './linkCertificate.js';
-import { RecordReader } from './recordReader.js';
+import { frameRecord, RecordReader } from './recordReader.js';
 import { TimeShare } from './timeShare.js';
 
 const { chainId, set, keys } = testSet(2);
@@ -182,6 +182,20 @@ it('keeps nothing that comes after it was closed for another run, and ends thoug
   expect([kept.mock.calls, sockets[1].destroy.mock.calls]).toEqual([[], []]);
   vi.advanceTimersByTime(1_000);
   expect(sockets[1].destroy).toHaveBeenCalled();
+});
+
+it.each([
+  ['a handshake while too many begin', frameRecord(Buffer.from(generateX25519().publicKey, 'hex')), 'Busy'],
+  ['what is no handshake, without waiting for the rest', Buffer.from('GET /'), 'BadRecord'],
+])('closes without an answer on %s', (_, bytes, code) => {
+  const socket = new MemorySocket();
+  socket.gathered = [];
+  const closed = vi.fn<LinkHandlers['closed']>();
+  const local = { chainId, allowed: set.validators, staticKey: generateX25519().privateKey, certificate: new Uint8Array(0), timings: LINK_TIMINGS };
+  const link = new Link(socket as unknown as Socket, local, undefined, { mayBegin: () => false, closed } as unknown as LinkHandlers);
+  socket.emit('data', bytes);
+  expect(socket.gathered).toEqual([]);
+  expect(closed).toHaveBeenCalledExactlyOnceWith(link, expect.objectContaining({ code }));
 });
 
 it('parses no long certificate', () => {
