@@ -25,6 +25,19 @@ describe('policy set', () => {
     await expect.poll(() => names(client.policySet())).toEqual(['first', 'second']);
   });
 
+  it('does not go back to that of the head, where a later one was read before its block came', async () => {
+    network.chain.commitPolicySet([policy('first')]);
+    for (const one of network.validators) one.fault = (path) => (path === '/v1/events' ? 'close' : undefined);
+    const client = await network.startedClient({ timing: { policyMs: 20 } });
+    network.chain.commitPolicySet([policy('second')]);
+    await expect.poll(() => names(client.policySet()), { timeout: 10_000 }).toEqual(['second']);
+    const readings = () => network.validators.flatMap(({ requests }) => requests).filter((request) => request.startsWith('GET /v1/state?')).length;
+    const before = readings();
+    for (const liar of network.validators) liar.frozenAt = 2;
+    await expect.poll(readings, { timeout: 10_000 }).toBeGreaterThan(before + 10);
+    expect([client.head().height, names(client.policySet())]).toEqual([2, ['second']]);
+  });
+
   it('has its members in the order of the ledger, in whichever they are answered', async () => {
     network.chain.commitPolicySet([policy('first')]);
     for (const liar of network.validators) liar.tamper = (answer, asked) => (asked.startsWith('/v1/objects/') ? Object.fromEntries(Object.entries(answer as object).reverse()) : answer);
