@@ -215,6 +215,23 @@ describe('submission', () => {
     pool.close();
   });
 
+  it('does not count who has left the validator set since it acknowledged', async () => {
+    const five = await new FakeNetwork(5).start();
+    onTestFinished(() => five.stop());
+    const { chain } = five;
+    const [leaving, staying] = five.validators as [FakeValidator, FakeValidator];
+    const others = { ...chain.validators.set, validators: chain.validators.set.validators.slice(1) };
+    const header = testHeader(chain.validators.set, { height: 1, nextValidatorsHash: validatorsHash(others) });
+    const headers = new HeaderChain(chain.genesis);
+    headers.startAt(chain.blocks[0]!);
+    // Its second answer comes after that of the other, and after the change.
+    staying.fault = () => (staying.requests.length === 1 ? 'error' : void headers.sets.learn([{ header, certificate: testCertificate(chain.validators, header, [0, 1, 2, 3]), set: others }]));
+    const pool = new EndpointPool([leaving.url, staying.url], DEFAULT_TIMING);
+    onTestFinished(() => pool.close());
+    const submitter = new Submitter(headers, new Validators(pool, headers.sets, DEFAULT_TIMING, silentLogger, new AbortController().signal), new PendingResults(), DEFAULT_TIMING, chain.account);
+    await expect(submitter.submit('reconcile.report', report)).rejects.toThrow(code('Unreachable', /acknowledged by [01] validators, 2 are needed/));
+  });
+
   it('is refused when more than f refuse, with their code, and not when fewer do', async () => {
     const client = await network.startedClient();
     const refuse = () => ({ code: 'VerdictMismatch', message: 'verdict.light is "Green"' });

@@ -171,7 +171,8 @@ describe('Intake', () => {
     expect(verifyAcknowledgement(network.chainId, network.set, { ...first, batch: second.batch })).toBe(false);
     expect(verifyAcknowledgement('other-chain', network.set, first)).toBe(false);
     expect(verifyAcknowledgement(network.chainId, testValidators(1, 67, 9).set, first)).toBe(false);
-    expect(verifyAcknowledgement(network.chainId, network.set, { ...first, signature: 'ab'.repeat(64) })).toBe(false);
+    // The second meets what was remembered of the first.
+    for (const one of [first, second]) expect(verifyAcknowledgement(network.chainId, network.set, { ...one, signature: 'ab'.repeat(64) })).toBe(false);
     await stop();
   });
 
