@@ -25,6 +25,15 @@ it('takes no block of a chain that others made', async () => {
   await expect(reader.read(1)).rejects.toThrow('the trusted set is');
 });
 
+it('takes no header that its certificate is not of', async () => {
+  const reader = new BlockReader(answering([{ header: { ...header, logRoot: 'ab'.repeat(32) }, certificate }]), new HeaderChain(chain.genesis), DEFAULT_TIMING);
+  await expect(reader.header(2)).rejects.toThrow('the header hashes to');
+});
+
+it('takes no receipts that the header of their block does not have', async () => {
+  await expect(readerOf({ ...chain.blocks[0], statements: chain.blocks[1]!.statements }).read(1)).rejects.toThrow('do not lead to the log root');
+});
+
 it('takes no other header', async () => {
   const reader = readerOf([{ header, certificate }]);
   expect(await reader.header(2)).toEqual(header);

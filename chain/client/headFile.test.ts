@@ -45,6 +45,17 @@ describe('a saved head', () => {
     ).toBeGreaterThan(0);
   });
 
+  it.each<[string, (headers: object[]) => object[], RegExp]>([
+    ['none', () => [], /no header from 4 on/],
+    ['some that do not follow it', (headers) => headers.slice(1), /block 5 does not follow block 3/],
+  ])('has every validator asked for the headers since, while they give %s', async (_, lie, fault) => {
+    await savedAt(3);
+    for (let i = 0; i < 3; i++) network.chain.commit();
+    for (const liar of network.validators) liar.tamper = (answer, where) => (where === '/v1/headers' ? lie(answer as object[]) : answer);
+    const faults = Array(4).fill({ fault: expect.stringMatching(fault) as string }) as object[];
+    await expect(network.startedClient({ headFile, timing: { callMs: 1_000 } })).rejects.toMatchObject({ code: 'Unverified', details: { faults } });
+  });
+
   it('is left for the latest where no validator has the headers since', async () => {
     await savedAt(3);
     for (let i = 0; i < 20; i++) network.chain.commit();

@@ -28,6 +28,12 @@ describe('HeaderChain', () => {
     expect(made.head).toEqual(chain.blocks[8]!.header);
   });
 
+  it('does not start at a header that strangers certified', () => {
+    const made = headers();
+    expect(() => made.startAt(forged({}, strangers))).toThrow(/not that of validators/);
+    expect(made.started).toBe(false);
+  });
+
   it('takes a batch of linked headers by the last one’s certificate', () => {
     const made = following(2);
     const batch = certified.slice(2, 8).map((entry, i) => (i < 5 ? { ...entry, certificate: at(1).certificate } : entry));
