@@ -42,11 +42,11 @@ afterAll(async () => {
 const certify = vi.fn();
 
 type Heights = { from: number; to: number; after?: number };
-/** `height` of the head, the counts of the `marks` in its state, one that the liar `skips`, and what the client takes. */
-type World = { height?: number; marks?: number[]; skips?: number; maxBytes?: number };
+/** `height` of the head, the counts of the `marks` in its state, one that the liar `skips`, what the client takes, and the block that it `knows`. */
+type World = { height?: number; marks?: number[]; skips?: number; maxBytes?: number; knows?: number };
 
 /** `tamper` is what a validator that lies makes of its answer, `instead` the heights that it answers for. The second that is asked is honest. */
-function reader(tamper: (answer: Record<string, unknown>) => object = (answer) => answer, instead = (asked: Heights) => asked, { height = BLOCKS + SMALL_BLOCKS, marks = [], skips = 0, maxBytes }: World = {}): HistoryReader {
+function reader(tamper: (answer: Record<string, unknown>) => object = (answer) => answer, instead = (asked: Heights) => asked, { height = BLOCKS + SMALL_BLOCKS, marks = [], skips = 0, maxBytes, knows = height }: World = {}): HistoryReader {
   const records = Array.from(store.history(scope, 1, height), ({ after }) => canonicalJson(after));
   const state = new Map([[historyKey(scope), records.at(-1)!], ...marks.map((count) => [historyKey(scope, count), records[count - 1]!] as const)]);
   const tree = SparseMerkleTree.fromEntries(state);
@@ -60,7 +60,7 @@ function reader(tamper: (answer: Record<string, unknown>) => object = (answer) =
     return read(tamper((await route.handle({ scope: query.get('scope')!, after: 0, ...heightsOf({ from: Number(query.get('from')), to: Number(query.get('to')), after: Number(query.get('after')) }) }, {} as never, undefined as never)) as Record<string, unknown>));
   };
   const askAll = async <T>(question: Question<T>) => ({ answers: [await ask(question), await ask(question, (asked) => asked, routeOf(0))] });
-  return new HistoryReader({ ask, askAll } as unknown as Validators, { chainId: 'test-chain', sets: { steps: [] }, started: true, head: head.header, certify } as unknown as HeaderChain, maxBytes);
+  return new HistoryReader({ ask, askAll } as unknown as Validators, { chainId: 'test-chain', sets: { steps: [] }, started: true, head: { height: knows }, certify } as unknown as HeaderChain, maxBytes);
 }
 
 it('comes in parts that end between two blocks', async () => {
@@ -96,6 +96,10 @@ it('is refused for its certificate, also at a header that is known: that is save
     throw new Error('not signed');
   });
   await expect(reader().read({ scope, from: 1, to: BLOCKS }, 1_000)).rejects.toThrow('not signed');
+});
+
+it('is not taken as of before the block that the client knows: the proof tells until when nothing followed', async () => {
+  await expect(reader(undefined, undefined, { knows: 12 }).read({ scope, from: BLOCKS, to: BLOCKS }, 1_000)).rejects.toThrow('at height 11, 12 is needed');
 });
 
 it('does not go on for ever with a validator that shows the same part again', async () => {
