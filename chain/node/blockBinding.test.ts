@@ -18,4 +18,5 @@ it.each<[what: string, given: unknown, matches: boolean]>([
   ['a chain id that has no UTF-8 form', { ...block, header: { ...block.header, chainId: '\ud800' } }, false],
   ['a transaction that has none', { header: { ...header, transactionsRoot: transactionsRoot(['"\ud800"']) }, transactions: ['"\ud800"'] }, false],
   ['no block', 'text', false],
+  ['null', null, false],
 ])('%s', (_what, given, matches) => expect(blockBinding(testChain(1).genesis.consensus)(digest, given)).toBe(matches));

@@ -125,6 +125,7 @@ describe('ChainState', () => {
     ['another header', (b: FinalisedBlock) => ({ ...b, header: { ...b.header, stateRoot: 'ab'.repeat(32) } }), 'BadBlock', /certificate is for block/],
     ['other transactions', (b: FinalisedBlock) => ({ ...b, transactions: b.transactions.slice(1) }), 'BadBlock', /other transactions/],
     ['a height that does not follow', (b: FinalisedBlock) => certified({ ...b, header: { ...b.header, height: 2 } }), 'BadBlock', /does not follow block 0/],
+    ['a quorum over another predecessor', (b: FinalisedBlock) => certified({ ...b, header: { ...b.header, previousHash: 'ab'.repeat(32) } }), 'BadBlock', /says previousHash abab/],
     ['a quorum over a wrong root', (b: FinalisedBlock) => certified({ ...b, header: { ...b.header, logSize: 9 } }), 'Diverged', /logSize 9, executing it gives 3/],
   ])('refuses a final block with %s', async (_, change, code, message) => {
     const source = await grown(temporaryDirectory(), [3]);
@@ -132,6 +133,14 @@ describe('ChainState', () => {
     const changed = change(blocksOf(source)[0]!);
     expect(() => chain.checkFinal(changed)).toThrow(expect.objectContaining({ code, message: expect.stringMatching(message) }));
     await source.store.close();
+    await chain.store.close();
+  });
+
+  it('refuses a block of a proposer that the set does not have', async () => {
+    const chain = await grown(temporaryDirectory(), []);
+    const by = (proposer: number) => chain.build([], chain.header.timestamp + 5, proposer).block;
+    expect(chain.check(by(3)).block.header.proposer).toBe(3);
+    expect(() => chain.check(by(4))).toThrow('names proposer 4, which does not exist');
     await chain.store.close();
   });
 

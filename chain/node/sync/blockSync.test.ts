@@ -46,6 +46,14 @@ describe('BlockSync', () => {
     expect([height(), sync.syncing, states]).toEqual([5, false, [true, false]]);
   });
 
+  it('does not let a peer that was not asked take the turn of the one that was', async () => {
+    const { sync, asked, height } = start();
+    sync.learned(1, 5);
+    sync.learned(2, 5);
+    await sync.received(2, [blockAt(1)]);
+    expect([asked, height()]).toEqual([['1:1'], 0]);
+  });
+
   it('asks for no more while a snapshot is fetched', async () => {
     const { sync, isPaused, asked } = start([1]);
     sync.learned(1, 300);
