@@ -53,6 +53,13 @@ it('a line without end is not kept to the end of its part', async () => {
   expect(asked).toHaveLength(5);
 });
 
+it('very short records are not kept to the end of their part', async () => {
+  const base64 = Buffer.from('["k","1234567"]\n'.repeat(PIECE_BYTES / 16)).toString('base64');
+  const asked: number[] = [];
+  await expect(wholePart(async (from = 0) => (asked.push(from), { from, of: 4 * PIECE_BYTES, base64 }))).rejects.toThrow('more than a part does');
+  expect(asked).toHaveLength(2);
+});
+
 it('no more is asked for after what is no record', async () => {
   const base64 = Buffer.from('[1,2]\n'.padEnd(PIECE_BYTES)).toString('base64');
   expect(await wholePart(async (from = 0) => ({ from, of: 20 * PIECE_BYTES, base64 }))).toEqual([[1, 2]]);

@@ -7,6 +7,8 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { settlesWithin } from '../../../api/settlesWithin.js';
 import { SparseMerkleTree } from '../../../crypto/sparseMerkleTree.js';
 import { transactionId } from '../../ledger/transaction.js';
+import { headerHash } from '../../../receipts/headerHash.js';
+import type { SetStep } from '../../../receipts/types.js';
 import { validatorsHash } from '../../../receipts/validatorSet.js';
 import { changed, FUZZ_TIMEOUT_MS, fuzzing, turns, wild, type Json } from '../../testing/fuzz.js';
 import type { SignedTransaction } from '../../types.js';
@@ -90,6 +92,12 @@ describe('a snapshot', () => {
     give();
     await new Promise((resolve) => setImmediate(resolve));
     expect(take).not.toHaveBeenCalled();
+    await chain.store.close();
+  });
+
+  it.each([[HEIGHT - 1, undefined], [HEIGHT, HEIGHT]])('is of no later block than %i where that is asked for, whatever is offered', async (to, height) => {
+    const { chain, manifest, parts } = await source();
+    expect((await fetchSnapshot({ ...fetching([peer('a', manifest, (index) => parts[index])]).options, to }))?.height).toBe(height);
     await chain.store.close();
   });
 
@@ -381,6 +389,7 @@ describe('a snapshot', () => {
   it.each<[string, (manifest: SnapshotManifest) => unknown, RegExp]>([
     ['without a quorum', (m) => ({ ...m, certificate: testCertificate(network, HEIGHT, m.certificate.blockHash, [0, 1]) }), /2 of 4 validators signed/],
     ['of another header', (m) => ({ ...m, header: { ...m.header, stateRoot: 'ab'.repeat(32) } }), /certificate is for block/],
+    ['with the step of a later block', (m) => ({ ...m, steps: [laterStep(m)] }), /steps that do not lead to its validators/],
     ['with another cut', (m) => ({ ...m, depth: 2 }), /fold to no root/],
     ['with a part changed', (m) => ({ ...m, parts: m.parts.with(0, { digest: 'ab'.repeat(32) }) }), /its parts fold to/],
     ['without the edge of the log', (m) => ({ ...m, edge: [] }), /0 tiles of the log's edge/],
@@ -429,5 +438,10 @@ it('no manifest and no part that a peer makes up ends the node: each is refused 
   );
   await chain.store.close();
 }, FUZZ_TIMEOUT_MS);
+
+function laterStep(manifest: SnapshotManifest): SetStep {
+  const header = { ...manifest.header, height: HEIGHT + 1 };
+  return { header, certificate: testCertificate(network, header.height, headerHash(header)), set: network.set };
+}
 
 const idOf = (raw: string): string => transactionId((JSON.parse(raw) as SignedTransaction).body);
