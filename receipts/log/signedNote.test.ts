@@ -1,7 +1,7 @@
 // Notes and checkpoints: the published note, cosignatures as C2SP writes them, and every kind of wrong note.
 import { describe, expect, it } from 'vitest';
 import { ed25519FromSeed, verifyEd25519 } from '../../crypto/ed25519.js';
-import { fromBase64, toHex, utf8 } from '../../crypto/encoding.js';
+import { fromBase64, toBase64, toHex, utf8 } from '../../crypto/encoding.js';
 import { formatCheckpoint, logOrigin, parseCheckpoint } from './checkpoint.js';
 import {
   COSIGNATURE,
@@ -45,6 +45,7 @@ describe('signed notes', () => {
     ['a signature that is not base64', note.replace('AM=', 'AN='), 'Malformed'],
     ['a control character', note.replace('answer', 'ans\twer'), 'BadText'],
     ['nothing', '', 'Malformed'],
+    ['more than a MiB', `${'x'.repeat(2 ** 20)}${note}`, 'Malformed'],
     ['too many signatures', peterText + '\n' + peterLine.repeat(1025), 'Malformed'],
   ])('are refused with %s', (_name, text, code) => {
     expect(() => openNote(text, [knownPeter])).toThrow(expect.objectContaining({ name: 'NoteError', code }));
@@ -85,6 +86,14 @@ describe('checkpoints', () => {
     expect(() => openNote(formatNote(text, [first]), [{ ...knownValidator, type: NOTE_SIGNATURE }])).toThrow(
       expect.objectContaining({ code: 'NoKnownSignature' }),
     );
+  });
+
+  it('are refused with a cosignature that ends after its key id, or whose time no number holds', () => {
+    const text = formatCheckpoint(head);
+    const line = cosignatureLine(text, validator, 2 ** 53);
+    const cut = line.replace(/ \S+\n$/, (signature) => ` ${toBase64(fromBase64(signature.trim()).slice(0, 4))}\n`);
+    expect(() => openNote(formatNote(text, [line]), [knownValidator])).toThrow(expect.objectContaining({ code: 'BadSignature' }));
+    expect(() => openNote(formatNote(text, [cut]), [knownValidator])).toThrow(expect.objectContaining({ code: 'Malformed' }));
   });
 
   const text = formatCheckpoint(head);

@@ -187,6 +187,8 @@ describe('readBundle', () => {
   it.each<[string, Uint8Array | string, RegExp]>([
     ['nothing', '', /it is empty/],
     ['half a file', text.slice(0, 500), /it is not JSON/],
+    ['null', 'null', /it has no envelope/],
+    ['a number', '1', /it has no envelope/],
     ['a list', '[]', /it has no envelope/],
     ['a genesis document', canonicalJson({ chainId: 'enc-test', validatorSet: validators.set }), /it has no envelope/],
     ['bytes that are no text', Uint8Array.of(0xff, 0xfe), /not UTF-8/],
