@@ -1,7 +1,10 @@
 // What a client takes for a head, and what it does not.
 import { describe, expect, it } from 'vitest';
+import { headerHash } from '../../receipts/headerHash.js';
 import { testCertificate, testHeader, testValidators } from '../../receipts/testing/testValidators.js';
+import { validatorsHash } from '../../receipts/validatorSet.js';
 import { HeaderChain } from './headerChain.js';
+import { UnknownSetError } from './knownSets.js';
 import { FakeChain } from './testing/fakeChain.js';
 
 const chain = new FakeChain();
@@ -39,6 +42,18 @@ describe('HeaderChain', () => {
     const batch = certified.slice(2, 8).map((entry, i) => (i < 5 ? { ...entry, certificate: at(1).certificate } : entry));
     made.extendBy(batch);
     expect(made.head.height).toBe(8);
+  });
+
+  it('believes nothing later of a set whose last block it has, also before it knows the next', () => {
+    const made = following(3);
+    const last = forged({ nextValidatorsHash: validatorsHash(strangers.set) });
+    made.extendBy([last]);
+    const next = forged({ ...at(5).header, previousHash: headerHash(last.header) });
+    expect(() => made.extendBy([next])).toThrow(/not of the validator set that block 4 names/);
+    expect(() => made.prove(at(7))).toThrow(UnknownSetError);
+    made.sets.learn([{ ...last, set: strangers.set }]);
+    made.extendBy([forged({ ...next.header, validatorsHash: last.header.nextValidatorsHash, nextValidatorsHash: last.header.nextValidatorsHash }, strangers)]);
+    expect(made.head.height).toBe(5);
   });
 
   it('knows no head before it has started', () => expect(() => headers().head).toThrow(expect.objectContaining({ code: 'NotStarted' })));

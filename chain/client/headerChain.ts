@@ -7,7 +7,7 @@ import { checkValidatorSet } from '../../receipts/validatorSet.js';
 import type { Genesis } from '../types.js';
 import type { CertifiedHeader } from './answers.js';
 import { ChainError } from './chainError.js';
-import { KnownSets } from './knownSets.js';
+import { KnownSets, UnknownSetError } from './knownSets.js';
 
 const REMEMBERED = 4_096;
 
@@ -49,6 +49,9 @@ export class HeaderChain {
 
   /** Checks this certificate, and that no other header was proved at its height. Throws ChainError 'Unverified'. */
   certify({ header, certificate }: CertifiedHeader): string {
+    const head = this.#head;
+    if (head && header.height > head.height && head.nextValidatorsHash !== head.validatorsHash && !this.sets.hasLaterThan(head.height))
+      throw new UnknownSetError('Unverified', `block ${head.height} was the last of its validator set, and the next one is not known`);
     const verdict = verifyCertificate(this.chainId, this.sets.of(header), header, certificate);
     if (!verdict.ok) throw unverified(verdict.message);
     const hash = certificate.blockHash;
@@ -95,6 +98,7 @@ function mustFollow(previous: BlockHeader, previousHash: string, header: BlockHe
   if (header.height !== previous.height + 1) throw unverified(`block ${header.height} does not follow block ${previous.height}`);
   if (header.previousHash !== previousHash)
     throw unverified(`block ${header.height} follows ${header.previousHash}, block ${previous.height} has the hash ${previousHash}`);
+  if (header.validatorsHash !== previous.nextValidatorsHash) throw unverified(`block ${header.height} is not of the validator set that block ${previous.height} names`);
   if (header.timestamp <= previous.timestamp) throw unverified(`block ${header.height} is not later than block ${previous.height}`);
 }
 

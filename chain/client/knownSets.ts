@@ -46,6 +46,11 @@ export class KnownSets {
     return this.#sets[this.#trusted]!.since;
   }
 
+  /** Whether a set is known that began after this block. */
+  hasLaterThan(height: number): boolean {
+    return this.#sets.at(-1)!.since > height;
+  }
+
   /** The latest. */
   get latest(): ValidatorSet {
     return this.#sets.at(-1)!.set;
