@@ -1,7 +1,7 @@
 // What a client takes for a head, and what it does not.
 import { describe, expect, it } from 'vitest';
 import { headerHash } from '../../receipts/headerHash.js';
-import { testCertificate, testHeader, testValidators } from '../../receipts/testing/testValidators.js';
+import { testCertificate, testHeader, testStep, testValidators } from '../../receipts/testing/testValidators.js';
 import { validatorsHash } from '../../receipts/validatorSet.js';
 import { HeaderChain } from './headerChain.js';
 import { UnknownSetError } from './knownSets.js';
@@ -51,6 +51,7 @@ describe('HeaderChain', () => {
     const next = forged({ ...at(5).header, previousHash: headerHash(last.header) });
     expect(() => made.extendBy([next])).toThrow(/not of the validator set that block 4 names/);
     expect(() => made.prove(at(7))).toThrow(UnknownSetError);
+    for (const height of [3, 4, 20]) expect(() => made.sets.learn([testStep(chain.validators, testValidators(4, 67, 3).set, { chainId: chain.genesis.chainId, height })])).toThrow(/is not that which block 4/);
     made.sets.learn([{ ...last, set: strangers.set }]);
     made.extendBy([forged({ ...next.header, validatorsHash: last.header.nextValidatorsHash, nextValidatorsHash: last.header.nextValidatorsHash }, strangers)]);
     expect(made.head.height).toBe(5);

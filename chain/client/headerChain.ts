@@ -7,7 +7,7 @@ import { checkValidatorSet } from '../../receipts/validatorSet.js';
 import type { Genesis } from '../types.js';
 import type { CertifiedHeader } from './answers.js';
 import { ChainError } from './chainError.js';
-import { KnownSets, UnknownSetError } from './knownSets.js';
+import { KnownSets } from './knownSets.js';
 
 const REMEMBERED = 4_096;
 
@@ -49,9 +49,6 @@ export class HeaderChain {
 
   /** Checks this certificate, and that no other header was proved at its height. Throws ChainError 'Unverified'. */
   certify({ header, certificate }: CertifiedHeader): string {
-    const head = this.#head;
-    if (head && header.height > head.height && head.nextValidatorsHash !== head.validatorsHash && !this.sets.hasLaterThan(head.height))
-      throw new UnknownSetError('Unverified', `block ${head.height} was the last of its validator set, and the next one is not known`);
     const verdict = verifyCertificate(this.chainId, this.sets.of(header), header, certificate);
     if (!verdict.ok) throw unverified(verdict.message);
     const hash = certificate.blockHash;
@@ -91,6 +88,7 @@ export class HeaderChain {
   #accept(header: BlockHeader, hash: string): void {
     this.#head = header;
     this.#headHash = hash;
+    this.sets.reached(header);
   }
 }
 

@@ -20,6 +20,7 @@ export class KnownSets {
   readonly steps: SetStep[] = [];
   /** How many of the steps no validator has told. */
   #trusted: number;
+  #last: BlockHeader | undefined;
 
   /** `changes`: trusted like the genesis. Throws as `learn` does. */
   constructor(
@@ -46,9 +47,15 @@ export class KnownSets {
     return this.#sets[this.#trusted]!.since;
   }
 
-  /** Whether a set is known that began after this block. */
-  hasLaterThan(height: number): boolean {
-    return this.#sets.at(-1)!.since > height;
+  /** With each head. If that is the last of its set, nothing later of that set is believed any more, nor a step to another than it names. */
+  reached(head: BlockHeader): void {
+    if (head.nextValidatorsHash !== head.validatorsHash) this.#last = head;
+  }
+
+  /** The last block of a set, while the set that it names is not known. */
+  get #awaited(): BlockHeader | undefined {
+    const last = this.#last;
+    return last && this.#sets.some(({ since, hash }) => since === last.height + 1 && hash === last.nextValidatorsHash) ? undefined : last;
   }
 
   /** The latest. */
@@ -63,6 +70,8 @@ export class KnownSets {
   /** That must have signed the header. Throws UnknownSetError 'Unverified' when it is none of the known ones, or not that of its height, and ChainError when it is not that of its time. */
   of(header: BlockHeader): ValidatorSet {
     const { height, validatorsHash: hash } = header;
+    const awaited = this.#awaited;
+    if (awaited && height > awaited.height) throw new UnknownSetError('Unverified', `block ${awaited.height} was the last of its validator set, and the next one is not known`);
     const known = this.#sets.findLast(({ since }) => since <= height)!;
     if (known.hash !== hash) throw new UnknownSetError('Unverified', `block ${height} is signed by the validator set ${hash}, the trusted set is ${known.hash}`);
     const fault = outOfTerm(this.steps, header);
@@ -74,6 +83,7 @@ export class KnownSets {
   learn(steps: readonly SetStep[]): void {
     for (const step of steps) {
       if (!leadsOn(step, this.#sets.at(-1)!)) continue;
+      this.#mustBeAwaited(step);
       this.#sets.push(this.#after(this.#sets.at(-1)!, step));
       this.steps.push(step);
     }
@@ -96,6 +106,12 @@ export class KnownSets {
     }
     this.#sets.splice(0, Infinity, ...sets);
     this.steps.splice(0, Infinity, ...all);
+  }
+
+  #mustBeAwaited({ header }: SetStep): void {
+    const awaited = this.#awaited;
+    if (!awaited || this.#sets.at(-1)!.since > awaited.height || (header.height === awaited.height && header.nextValidatorsHash === awaited.nextValidatorsHash)) return;
+    throw new ChainError('Unverified', `the step after block ${header.height} is not that which block ${awaited.height}, the last of its validator set, names`);
   }
 
   #after({ set }: KnownSet, step: SetStep): KnownSet {
