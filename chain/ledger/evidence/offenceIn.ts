@@ -45,14 +45,15 @@ const hasRoleFor = (state: StateReader, { type, sender }: SignedTransaction['bod
 function faultOf(state: StateReader, { transaction }: ReadTransaction, protocol: number): Pick<FoundOffence, 'subject' | 'offence' | 'what'> | undefined {
   const { body } = transaction as SignedTransaction;
   if (protocol >= 2 && !hasRoleFor(state, body)) return undefined;
+  const mayBeFormer = protocol >= 2 && protocolAt(state, 0) < 2;
   switch (body.type) {
     case 'admission.verdict': {
       const { facts, verdict } = body.payload as Payloads['admission.verdict'];
-      return contradicted(body.sender, verdict, evaluate(setAt(state, verdict.policyHeight), facts), protocol);
+      return contradicted(body.sender, verdict, evaluate(setAt(state, verdict.policyHeight), facts), mayBeFormer);
     }
     case 'flow.decision': {
       const { request, verdict } = body.payload as Payloads['flow.decision'];
-      return contradicted(body.sender, verdict, evaluateFlow(setAt(state, verdict.policyHeight), request), protocol);
+      return contradicted(body.sender, verdict, evaluateFlow(setAt(state, verdict.policyHeight), request), mayBeFormer);
     }
     case 'node.commit': {
       const { name, attestationProof } = body.payload as Payloads['node.commit'];
@@ -66,9 +67,9 @@ function faultOf(state: StateReader, { transaction }: ReadTransaction, protocol:
   }
 }
 
-/** A verdict is a receipt of what the policies say; a false one is tampering. Other words for the same answer, as a program of another version may use, are not; nor is an answer by the rules of another version. */
-function contradicted(sender: string, { decision, light, protocol: rules }: Verdict, own: Verdict, protocol: number): ReturnType<typeof faultOf> {
-  if ((decision === own.decision && light === own.light) || (protocol >= 2 && rules !== own.protocol)) return undefined;
+/** A verdict is a receipt of what the policies say; a false one is tampering. Other words for the same answer, as a program of another version may use, are not; nor, on a chain that began with version 1, is an answer by its rules. */
+function contradicted(sender: string, { decision, light, protocol: rules }: Verdict, own: Verdict, mayBeFormer: boolean): ReturnType<typeof faultOf> {
+  if ((decision === own.decision && light === own.light) || (mayBeFormer && rules === undefined && own.protocol !== undefined)) return undefined;
   return { subject: `account/${sender}`, offence: 'receiptTampering', what: `the verdict says ${decision} (${light}), replay gives ${own.decision} (${own.light})` };
 }
 

@@ -73,11 +73,18 @@ describe('a signed transaction', () => {
     expect(prove(falseVerdict())).toMatchObject({ outcome: 'applied', code: 'EvidenceRecorded' });
   });
 
-  it('of a program that lacks the rules in force is refused, and no evidence', () => {
+  it('of a program that lacks the rules in force is refused, and no evidence where the chain began with such programs', () => {
+    const byRules = (rules: object) => {
+      const { facts, verdict: { protocol: _protocol, ...verdict } } = chain.verdict(chain.facts('a'));
+      return { facts, verdict: { ...verdict, decision: 'refuse' as const, ...rules } };
+    };
+    const codes = () => [{}, { protocol: 2 }, { protocol: 7 }].map((rules) => prove(chain.sign('webhook', 'admission.verdict', byRules(rules))).code);
+    chain.vote(chain.propose({ kind: 'SecurityPatch', version: 2, height: 1 }).transactionId, [0, 1, 2]);
+    for (let i = 0; i < 2; i++) chain.pass(1_000);
+    expect(chain.run('webhook', 'admission.verdict', byRules({ decision: 'allow' }))).toMatchObject({ code: 'VerdictMismatch', reason: expect.stringContaining('verdict.protocol is absent') as string });
+    expect(codes()).toEqual(['NotConflicting', 'EvidenceRecorded', 'EvidenceRecorded']);
     chain = new GovernedChain(governedGenesis({ protocol: 2 }));
-    const { facts, verdict: { protocol: _protocol, ...verdict } } = chain.verdict(chain.facts('a'));
-    expect(chain.run('webhook', 'admission.verdict', { facts, verdict })).toMatchObject({ code: 'VerdictMismatch', reason: expect.stringContaining('verdict.protocol is absent') as string });
-    expect(prove(chain.sign('webhook', 'admission.verdict', { facts, verdict: { ...verdict, decision: 'refuse', light: 'Red' } })).code).toBe('NotConflicting');
+    expect(codes()).toEqual(['EvidenceRecorded', 'EvidenceRecorded', 'EvidenceRecorded']);
   });
 
   it('that has expired long ago is evidence by version 1 only', () => {
