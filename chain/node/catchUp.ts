@@ -4,6 +4,8 @@ import { homeFiles, type NodeConfig } from './config.js';
 import { Relay, type RelayHooks } from './relay/relay.js';
 
 const LOOK_EVERY_MS = 250;
+/** Beyond the block time. */
+const RECENT_MS = 60_000;
 /** Not its own ports: it would be taken for a validator that is ready. */
 const UNSEEN = { host: '127.0.0.1', port: 0 };
 
@@ -27,13 +29,19 @@ export class CatchUp {
   async start(): Promise<void> {
     await this.#relay.start();
     this.#timer = setInterval(() => {
-      const { syncing, height } = this.#relay.status();
-      if (syncing) return;
+      if (!this.#isDone()) return;
       clearInterval(this.#timer);
       rmSync(homeFiles(this.config.home).catchUp, { force: true });
-      this.hooks.logger.info('caught up', { height });
+      this.hooks.logger.info('caught up', { height: this.#relay.chain.header.height });
       this.hooks.restart();
     }, LOOK_EVERY_MS);
+  }
+
+  /** Sources may tell too low a height; a block's time is certified. A chain that has taken this one in may stand still for it. */
+  #isDone(): boolean {
+    const [{ header, sets }, { genesis, keys }] = [this.#relay.chain, this.config];
+    const isMember = sets.at(-1)!.set.validators.some(({ ed25519PublicKey }) => ed25519PublicKey === keys.ed25519.publicKey);
+    return isMember || (!this.#relay.status().syncing && header.height > 0 && Date.now() - header.timestamp < genesis.consensus.blockTimeMs + RECENT_MS);
   }
 
   stop(): Promise<void> {

@@ -199,6 +199,11 @@ export class Relay {
     await this.#lock?.release();
   }
 
+  /** Once it has started. */
+  get chain(): Pick<ChainState, 'header' | 'sets'> {
+    return this.#chain;
+  }
+
   status(): NodeStatus {
     const { genesis, name } = this.config;
     const { header } = this.#chain;

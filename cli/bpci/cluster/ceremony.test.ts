@@ -162,7 +162,7 @@ describe('a member', () => {
   it('whose volume was lost starts as a new validator once its new key has an account, from then on without the others', async () => {
     const genesis = assembleGenesis(settings, identities, generateEd25519());
     let value: string | null = null;
-    const { port, close } = await answering(() => ({ height: 1, value }));
+    const { port, close } = await answering(() => ({ value }));
     const here = { ...settings, ports: { ...settings.ports, api: port }, validators: settings.validators.map(({ name }) => ({ name, host: '127.0.0.1' })) };
     const home = await openHome(path.join(folder, 'lost'), 'validator', 'v-0', here);
     const { ed25519PublicKey: key } = home.identity;

@@ -89,8 +89,7 @@ async function validatorHome(directory: string, name: string, settings: ClusterS
       }
       // The name stays with the lost key.
       const called = isReplaced ? `${name}-${publicKey.slice(0, 8)}` : name;
-      const sources = isNew && (isReplaced || !listed) ? await inSync(settings) : [];
-      if (sources.length > 0) await replaceFile(disk, files.catchUp, utf8(`${sources.join('\n')}\n`), 0o644);
+      if (isNew && (isReplaced || !listed)) await replaceFile(disk, files.catchUp, utf8(`${whoAnswers(settings).join('\n')}\n`), 0o644);
       await replaceFile(disk, files.config, jsonBytes(nodeFile(called, genesis, settings)), 0o644);
       const left = validators.filter(({ address }) => !settings.validators.some((one) => one.name === address)).map(({ address }) => address);
       const said = listed && !isReplaced ? `${name} is validator ${validators.indexOf(listed)} of ${validators.length}` : `${called} is not in the genesis: it follows the chain until the validators take it into their set`;
@@ -108,7 +107,7 @@ async function accountHome(directory: string, name: string, settings: ClusterSet
       const needed = settings.accounts.find((one) => one.name === name)?.roles ?? [];
       const account = accounts.find(({ publicKey }) => publicKey === keys.publicKey) ?? (await accountSince(settings, keys.publicKey, needed));
       if (account && needed.every((role) => account.roles.includes(role))) return `${name} holds account ${account.name} (${account.roles.join(', ')})`;
-      if ((await inSync(settings)).length === 0) throw new CliError(`no validator answers whether the key of ${name} (${keys.publicKey}), which is not in the genesis, has an account; keep this volume, and start it again when one does, as the kubelet will`, 1);
+      if (!(await isAnyInSync(settings))) throw new CliError(`no validator answers whether the key of ${name} (${keys.publicKey}), which is not in the genesis, has an account; keep this volume, and start it again when one does, as the kubelet will`, 1);
       const lost = accounts.find((one) => one.name === name);
       const cure = `restore the volume that held its key before, or have the validators vote for this one${lost ? ` in place of ${lost.publicKey}` : ''} (docs/operations/lost-keys.md)`;
       throw new CliError(`the key of ${name} (${keys.publicKey}) has no account with the role ${needed.join(', ')}, neither in the genesis nor by a vote that a validator knows of; ${cure}`, 1);
@@ -122,10 +121,9 @@ const whoAnswers = (settings: ClusterSettings): string[] => [
   ...settings.validators.flatMap(({ host, apiPort }) => (apiPort === undefined ? [] : `http://${hostAndPort({ host, port: apiPort })}`)),
 ];
 
-async function inSync(settings: ClusterSettings): Promise<string[]> {
-  const urls = whoAnswers(settings);
-  const answers = await Promise.all(urls.map((url) => askMember(url, '/v1/status', statusAnswer)));
-  return urls.filter((_, index) => answers[index] && !answers[index].syncing);
+async function isAnyInSync(settings: ClusterSettings): Promise<boolean> {
+  const answers = await Promise.all(whoAnswers(settings).map((url) => askMember(url, '/v1/status', statusAnswer)));
+  return answers.some((status) => status && !status.syncing);
 }
 
 type Holder = { name: string; roles: readonly string[] };
