@@ -196,6 +196,7 @@ it.each([
   ['ports.metrics=21001', 'ports.api and ports.metrics are both 21001'],
   ['ports.ceremony=21300', 'ports.peer and ports.ceremony are both 21300'],
   ['ports.webhookMetrics=10250', 'ports.webhooks and ports.webhookMetrics are both 10250'],
+  ['validators.retainBlocks=9000,validators.snapshotSyncAbove=0', 'validators.snapshotSyncAbove is 0'],
 ])('refuses %s by name', async (given, message) => {
   expect((await template(chart, '--set', given)).stderr).toContain(message);
 });
